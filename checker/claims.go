@@ -108,6 +108,9 @@ func overclaims(r *facts.Run, o *facts.Op, said, end, late time.Duration) bool {
 	if o.Call.T+said-late-r.Tolerance.Lease > end || resumedAt(r, o)+said-r.Tolerance.Resumed > end {
 		return true // even if the host counted from the call, or from the end of a pause
 	}
+	if o.Call.Do == history.Check && !r.History.Header.Stepped { // it starts no timer, so its claim dates from its call
+		return false
+	}
 	rechecked := r.History.Header.Stepped && o.Ret.Validity > 0 // the next check repeats the claim without a delay
 	return !rechecked && o.Ret.T+said-end-stalledFor(r, o, "") > r.Tolerance.LateAnswer && !r.Stopped(o)
 }

@@ -29,3 +29,5 @@ func (j *judge) blameHostClocks() {
 		}
 	}
 }
+
+func isRandom(f *facts.Fault) bool { return f.Steps[0].Fault.Row == "random" }

@@ -18,6 +18,7 @@ type Options struct {
 	// From and To limit the findings to a period of a long run, if To is set. The oracles still judge the whole run.
 	From, To time.Duration
 	// DemandMonotonic lets no jump of a host's wall clock excuse a client, which can count on the monotonic clock.
+	// The random faults of a hammer always demand that.
 	DemandMonotonic bool
 }
 
@@ -59,7 +60,7 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 		v.Unused = unused(r)
 	}
 	d := &detector{r: r, faultOps: v.Faults, reports: reports, maxPairs: maxPairs * o.MaxFindings}
-	j := &judge{r: r, limit: o.MaxFindings, demandsMonotonic: o.DemandMonotonic}
+	j := &judge{r: r, limit: o.MaxFindings, demandsMonotonic: o.DemandMonotonic || slices.ContainsFunc(r.Faults, isRandom)}
 	j.attribute(o.within(d.detect(rules, runRules)))
 	j.word(v)
 	if v.Disturbed != "" {

@@ -103,7 +103,7 @@ func leavesSentinel(link string) bool { return strings.HasPrefix(link, "s") }
 // and library never cause such a finding, however slow the machine is.
 func countsWhenLate(id string) bool {
 	switch id {
-	case NoGrant, ForeignRelease, ForeignExtend, DoubleGrant, TokenRegression, SilentReacquire:
+	case NoGrant, ForeignRelease, ForeignExtend, DoubleGrant, TokenRegression, SilentReacquire, SharedOwner:
 		return true
 	}
 	return false

@@ -102,7 +102,7 @@ func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 		"Do not rely on a version number":           func(row *tally.Row) { row.Wrong = long },
 		"gives no reason to trust one Redis":        func(row *tally.Row) { row.Gap = long },
 		"version number untested untested untested": func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },
-		"the holder is paused untested":             func(row *tally.Row) { row.Trials = nil },
+		"the holder is paused untested":             func(row *tally.Row) { row.Tries = nil },
 		"with the lock alone by luck by luck":       func(row *tally.Row) { row.Wrong, row.WrongWrites, row.Data = nil, 0, oracle.AnswerOK },
 		"lock 3: Redlock (5) many words":            func(row *tally.Row) { row.Lock += " " + long.Words[:50] },
 	} {
@@ -160,7 +160,7 @@ func TestTextOfAFileStaysText(t *testing.T) {
 		row.Lock, row.Label, row.Outage.Kind, row.Gap = markup, markup+"\x1b[2J", markup, &tally.Problem{Words: markup}
 		row.Plot.Bands[0].Kind = markup
 		row.Settings, row.AgainstSilence, row.Key = []string{markup}, markup, markup
-		row.Trials = append(row.Trials, tally.Trials{Trial: tally.Trial{Kind: "crash", Outcome: tally.Untested, Reason: tally.NoEffect}, Detail: markup})
+		row.Tries = append(row.Tries, tally.Tries{Try: tally.Try{Kind: "crash", Outcome: tally.Untested, Reason: tally.NoEffect}, Detail: markup})
 		row.Mistakes = []tally.Mistake{{Name: markup, Words: markup}}
 		x := &row.Examples[0]
 		x.Story, x.Run, x.Timeline.Lanes[0].Worker, x.Timeline.Fault.Kind = markup, "../../"+markup, markup, markup

@@ -303,8 +303,8 @@ func checkOutages(t *testing.T, c *Call, runs []*history.History) {
 		}
 	}
 	for _, k := range c.result.Kinds() {
-		tries := l.Cell(k).Where(func(x tally.Trial) bool { return x.Hold == tally.Usual && x.Work != tally.Untested && !x.StuckFence })
-		if len(tries) == 0 || len(l.Cell(k).Where(func(x tally.Trial) bool { return x.StuckFence })) > 0 {
+		tries := l.Cell(k).Where(func(x tally.Try) bool { return x.Hold == tally.Usual && x.Work != tally.Untested && !x.StuckFence })
+		if len(tries) == 0 || len(l.Cell(k).Where(func(x tally.Try) bool { return x.StuckFence })) > 0 {
 			continue
 		}
 		if why := disagreement(tries, byKind[k.Name], s); why != "" && k.Lasts() {
@@ -321,7 +321,7 @@ func checkOutages(t *testing.T, c *Call, runs []*history.History) {
 			t.Errorf("%s: one server answers each request or none, but the work is %.0f× slower", k.Name, tries.Sum().Slower)
 		case l.Voters > 0 && takesTheServer && work == tally.PartlyDown:
 			t.Errorf("%s hits all workers alike, but only some are down", k.Name)
-		case takesTheServer && slices.ContainsFunc(tries, func(x tally.Trials) bool { return slices.Min(x.Outages) < l.DownAfter }):
+		case takesTheServer && slices.ContainsFunc(tries, func(x tally.Tries) bool { return slices.Min(x.Outages) < l.DownAfter }):
 			t.Errorf("%s: a failover is shorter than the down-after of %s: %+v", k.Name, l.DownAfter, tries)
 		case k == plan.Restart && hasOneServer && tries.Longest() < c.locks[0].Setup.RestartDelay:
 			t.Errorf("the only server stayed down for %s, but the outage is %s", c.locks[0].Setup.RestartDelay, tries.Longest())

@@ -39,7 +39,7 @@ func plainWords(t *testing.T, c *Call, format string) string {
 func onOwnRedis(r *tally.Result, end *tally.Answer) {
 	r.Staging, r.Settings.Faults, r.Rows = &tally.Staging{Address: "redis://staging"}, nil, r.Locks()[0].Rows
 	for _, row := range r.Rows {
-		row.Faults, row.Trials, row.Incidents, row.Examples, row.TwoHolders = nil, nil, nil, nil, 0
+		row.Faults, row.Tries, row.Incidents, row.Examples, row.TwoHolders = nil, nil, nil, nil, 0
 		row.Journal = &tally.Journal{Began: r.Started, To: time.Minute, End: end}
 	}
 }
@@ -154,7 +154,7 @@ func TestProgressNamesTheFault(t *testing.T) {
 	o := options(0, "server-pause", "single")
 	o.Guards = []string{"none"}
 	c, dir := simulated(t, o, nil)
-	h := c.result.Open(dir, c.result.Rows[0].Trials[0].Run, c.result.Locks()[0]).History
+	h := c.result.Open(dir, c.result.Rows[0].Tries[0].Run, c.result.Locks()[0]).History
 	live := new(tail)
 	for line := range strings.Lines(string(h.Bytes())) {
 		live.count([]byte(line))

@@ -45,7 +45,7 @@ type Call struct {
 	workload workload.Workload
 	guards   []string
 	kinds    []*plan.Kind
-	sorts    []*plan.Sort // of the random faults
+	nemeses  []*plan.Nemesis // of the random faults
 	times    plan.Times
 	locks    []*lock
 	servers  column.Settings
@@ -53,6 +53,8 @@ type Call struct {
 	samples  []sample
 
 	saveFailure func(run, name string, about results.Incident) (string, error) // see Options
+	// namesFaults is set if the user has chosen the kinds of fault.
+	namesFaults bool
 	// isOneCycle is set if the call has one shared round, however long. It keeps all its runs.
 	isOneCycle bool
 	played     int // rounds so far, including those for the faults of a stuck run
@@ -75,8 +77,9 @@ func Plan(o Options) (*Call, error) {
 	if c.locks, err = o.locks(&s); err != nil {
 		return nil, err
 	}
+	c.namesFaults = !slices.Equal(o.Faults, Defaults().Faults)
 	for _, l := range c.locks {
-		l.skipsMinority = l.System.Replicas > 0 && slices.Equal(o.Faults, Defaults().Faults)
+		l.skipsMinority = l.System.Replicas > 0 && !c.namesFaults
 	}
 	accepted, err := o.accepted()
 	if err != nil {
@@ -121,8 +124,7 @@ func Plan(o Options) (*Call, error) {
 
 // laggingTTL outlasts a failover. But a user's own lock may have only the lease that the user has named.
 func (c *Call) laggingTTL(o Options) time.Duration {
-	isOwn := func(l *lock) bool { return l.External() && l.Lock.Title() == "" }
-	if o.TTL != 0 && slices.ContainsFunc(c.locks, isOwn) {
+	if o.TTL != 0 && slices.ContainsFunc(c.locks, (*lock).isUsers) {
 		return o.TTL
 	}
 	return c.times.BeyondFailover().TTL

@@ -136,7 +136,7 @@ func (p *plainReads) check(t *testing.T, c *Call, dir string) {
 				t.Errorf("%s lost %d updates, but its incidents %d", key, row.Lost, lost)
 			}
 			checkRecount(t, row, runs)
-			for _, x := range row.Trials {
+			for _, x := range row.Tries {
 				if x.Outcome == tally.Broke && slices.Contains(harmless[row.Series], x.Kind) {
 					t.Errorf("%s broke %s, but chaos versus says that it cannot", x.Kind, key)
 				}

@@ -9,6 +9,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // releasedAbout marks the runs of 35e96a05 and 9c4753b8, which have no key made_by.
@@ -23,36 +24,94 @@ func Made(m *results.Manifest) bool {
 	return json.Unmarshal(m.Options, &options) == nil && (options.MadeBy == results.KindHammer || options.About == releasedAbout)
 }
 
-// Incidents returns one incident of each kind in a round of a hammer. The mistakes of the client come first, then
-// the failures of servers, and last those of a late holder, which breaks each lock.
-func Incidents(h *history.History) ([]results.Incident, error) {
-	counts, err := countOf(h)
+// Verdict is what a hammer finds in one round.
+type Verdict struct {
+	// Incidents has one of each kind. The mistakes of the client come first, then the failures of servers, and last
+	// those of a late holder, which breaks each lock.
+	Incidents []results.Incident
+	// Bugs names the mistakes that fail a test.
+	Bugs []string
+
+	history  *history.History
+	scenario *scenario.Scenario
+	counts   *tally.Counts
+}
+
+// Judge gives a saved round the verdict that it got in its call. s is its scenario.
+func Judge(h *history.History, s *scenario.Scenario) (*Verdict, error) {
+	counts, err := tally.Count(tally.RunOf(h, s))
 	if err != nil {
 		return nil, err
 	}
-	return incidentsOf(counts), nil
+	v := &Verdict{Incidents: incidentsOf(counts), history: h, scenario: s, counts: counts}
+	for _, m := range counts.Mistakes {
+		if !m.IsStock {
+			v.Bugs = append(v.Bugs, m.Name)
+		}
+	}
+	return v, nil
 }
 
-// Lacks says why a round cannot show whether a kind of incident is gone, or returns "".
+// Find returns the incident of a kind, or nil.
+func (v *Verdict) Find(kind string) *results.Incident {
+	if i := slices.IndexFunc(v.Incidents, func(x results.Incident) bool { return x.Kind == kind }); i >= 0 {
+		return &v.Incidents[i]
+	}
+	return nil
+}
+
+// Aim returns the kind of the staged fault behind an incident, or "" if chance has made it. It may then return a short
+// scenario in which the faults around the incident wait for a holder.
+func (v *Verdict) Aim(x results.Incident) (staged string, aimed *scenario.Scenario, err error) {
+	if plan.Find(x.Kind) != nil || x.Kind == NeverBack {
+		return x.Kind, nil, nil
+	}
+	staged, aimed, err = tally.Aim(v.history, v.scenario, x)
+	if aimed != nil {
+		aimed, _ = asSaved(aimed) // if these faults cannot wait for a holder, the saved ones must do
+	}
+	return staged, aimed, err
+}
+
+// Lacks says why the round cannot show whether a kind of incident is gone, or returns "".
+func (v *Verdict) Lacks(kind string) string {
+	n := v.counts
+	if p := cmp.Or(n.Error, n.Gap, n.Stuck); p != nil {
+		return p.Words
+	}
+	if len(n.Doubts) > 0 {
+		return "this machine was too busy to tell whether the lock has the bug " + n.Doubts[0].Name
+	}
+	if k := plan.Find(kind); k != nil && n.Faults[kind] == 0 {
+		return "no " + k.Noun + " took effect"
+	}
+	tries := tally.Cell(n.Tries).Where(func(t tally.Try) bool { return t.Kind == kind && t.SeeksTwoHolders() })
+	if len(tries) > 0 && tries.With(tally.Untested).N() == tries.N() {
+		return tries.Explain()
+	}
+	return ""
+}
+
+// IncidentsIn returns Verdict.Incidents.
+func IncidentsIn(h *history.History, s *scenario.Scenario) ([]results.Incident, error) {
+	v, err := Judge(h, s)
+	if err != nil {
+		return nil, err
+	}
+	return v.Incidents, nil
+}
+
+// Incidents is like IncidentsIn. Without the scenario, it can differ from the call.
+func Incidents(h *history.History) ([]results.Incident, error) { return IncidentsIn(h, nil) }
+
+// Lacks is like Verdict.Lacks. Without the scenario, it can differ from the call.
 func Lacks(h *history.History, kind string) (string, error) {
-	counts, err := countOf(h)
+	v, err := Judge(h, nil)
 	if err != nil {
 		return "", err
 	}
-	if p := cmp.Or(counts.Error, counts.Gap, counts.Stuck); p != nil {
-		return p.Words, nil
-	}
-	if k := plan.Find(kind); k != nil && counts.Faults[kind] == 0 {
-		return "no " + k.Noun + " took effect", nil
-	}
-	tries := tally.Cell(counts.Trials).Where(func(t tally.Trial) bool { return t.Kind == kind && t.SeeksTwoHolders() })
-	if len(tries) > 0 && tries.With(tally.Untested).N() == tries.N() {
-		return tries.Explain(), nil
-	}
-	return "", nil
+	return v.Lacks(kind), nil
 }
-
-func countOf(h *history.History) (*tally.Counts, error) { return tally.Count(tally.Run{History: h}) }
 
 func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 	for _, m := range counts.Mistakes {

@@ -12,7 +12,6 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
 	"lockchaos/internal/standstill"
-	"lockchaos/locks"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -51,14 +50,14 @@ func (c *Call) jobsOf(r round) (jobs []*job) {
 // knowsOutage reports whether a stretched try has already shown what a kind does to the work.
 func (l *lock) knowsOutage(k *plan.Kind) bool {
 	tries := (&tally.Lock{Rows: l.rows}).Cell(k)
-	return tries.Where(func(t tally.Trial) bool { return t.Hold == tally.Stretched }).WorstWork() != tally.Untested
+	return tries.Where(func(t tally.Try) bool { return t.Hold == tally.Stretched }).WorstWork() != tally.Untested
 }
 
 // hadBadLuck reports whether a kind is untested for a reason that another try may not have. Its holder had more than a
 // bare majority, or all rivals were still at work that had outlasted their lease.
 func (j *job) hadBadLuck(k *plan.Kind, s tally.Settings) bool {
 	tries := (&tally.Lock{Rows: j.lock.rows}).Cell(k)
-	missed := tries.Where(func(t tally.Trial) bool {
+	missed := tries.Where(func(t tally.Try) bool {
 		return t.Reason == tally.NotBare || t.Reason == tally.NoRival && s.MostWork > s.TTL
 	})
 	return len(missed) > 0 && tries.Worst() == tally.Untested
@@ -133,11 +132,6 @@ func windingDown(ctx context.Context) (later context.Context, stop func()) {
 	}
 }
 
-// mayOverrun allows for the part of a lease that a client keeps as its margin.
-func (j *job) mayOverrun() bool {
-	return slices.ContainsFunc(j.scenario.Workload.Work, func(work locks.Duration) bool { return work > j.scenario.Lock.TTL*9/10 })
-}
-
 // count counts the saved history of a job. A run that has failed adds only its error.
 func (j *job) count() error {
 	switch {
@@ -158,12 +152,8 @@ func (j *job) count() error {
 
 // toCount describes the run of a job. v may be nil.
 func (j *job) toCount(h *history.History, v *checker.Verdict) tally.Run {
-	run := tally.Run{
-		History: h, Verdict: v, Dir: j.path(), Round: j.key.Trial, CutShort: j.cutShort,
-		HasOneServer: j.lock.Servers == 1, MayOverrun: j.mayOverrun(), Redsync: redsyncOf(j.lock),
-	}
-	if j.round.isRandom {
-		run.MachineTime = j.round.length * time.Duration(j.scenario.Hosts+len(j.scenario.NodeNames()))
-	}
+	run := tally.RunOf(h, j.scenario)
+	run.Verdict, run.Dir = v, j.path()
+	run.Round, run.CutShort = j.key.Trial, j.cutShort
 	return run
 }

@@ -69,7 +69,7 @@ func (c *Call) findKey(ctx context.Context, batch runner.Batch, l *lock, run *fa
 	written := lockkey.Written(run.History.Events)
 	switch {
 	case len(run.Grants) == 0:
-		return "one worker alone did not get the free lock", nil
+		return "one worker alone did not get the free lock" + tally.OnTooFewServers(run), nil
 	case c.staging != nil, l.System.Service != cluster.KindRedis, len(run.Tenures) > 0:
 		return "", nil
 	case run.ByClaims() && hasChanges(run):

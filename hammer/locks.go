@@ -13,6 +13,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/column"
 	"lockchaos/internal/input"
+	"lockchaos/internal/program"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 	"lockchaos/workloads/workload"
@@ -28,13 +29,12 @@ type lock struct {
 	// skipsMinority is set for a master with replicas, unless the user has chosen the faults. It grants alone, so its
 	// holder has no bare majority.
 	skipsMinority bool
-	suspects      map[string][]suspect // by cause
 }
 
 func parseLocks(texts []string, servers column.Settings) (all []*lock, err error) {
 	columns, err := column.Parse(texts, servers)
 	for _, c := range columns {
-		all = append(all, &lock{Column: c, suspects: map[string][]suspect{}})
+		all = append(all, &lock{Column: c})
 	}
 	return all, err
 }
@@ -98,6 +98,9 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 	if s.AddressGap > 0 {
 		s.WithLongGap = l.TextWith("gap=30s")
 	}
+	if l.isUsers() {
+		s.Explore = exploreCommand(l)
+	}
 	if c.staging != nil {
 		s.Machines, s.Settings = 0, nil
 	} else {
@@ -111,7 +114,7 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 		s.Settings = append(s.Settings, fmt.Sprintf("A try of redsync may take %s (default: a twentieth of the lease).", shortestTry))
 	}
 	if c.isRandom() && !l.target().FailsOver {
-		s.NotApplicable = []string{tally.TwoMasters.Name}
+		s.NotApplicable = []string{tally.SplitBrain.Name}
 	}
 	for _, k := range c.kinds {
 		if !k.AppliesTo(l.target()) {
@@ -119,6 +122,21 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 		}
 	}
 	return s
+}
+
+// isUsers reports whether a lock is the user's own program, and no library of ours.
+func (l *lock) isUsers() bool { return l.External() && l.Lock.Title() == "" }
+
+func exploreCommand(l *lock) string {
+	var words []string
+	for _, word := range l.Command {
+		words = append(words, program.Quote(word))
+	}
+	command := program.OutsideContainers() + " explore --lock " + program.Quote(strings.Join(words, " "))
+	if l.target().HasVotes || l.System.Service == cluster.KindPostgres {
+		command += " --nodes " + string(l.Lock.Layout)
+	}
+	return command
 }
 
 // votersOf returns the number of servers of a lock that needs a majority of them, or else 0.

@@ -176,7 +176,7 @@ func TestAnInterruptedTestGivesNoAdvice(t *testing.T) {
 	h := firstHistory(t, c, dir, "none")
 	healed := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Fault != nil && e.Fault.Step == history.FaultHealed })
 	h.Events, h.Complete = h.Events[:healed+1], false
-	run, err := results.OpenRun(dir + "/" + c.result.Rows[0].Trials[0].Run)
+	run, err := results.OpenRun(dir + "/" + c.result.Rows[0].Tries[0].Run)
 	if err != nil {
 		t.Fatal(err)
 	}

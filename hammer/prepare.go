@@ -2,6 +2,7 @@ package hammer
 
 import (
 	"slices"
+	"time"
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
@@ -16,11 +17,11 @@ import (
 type sample struct {
 	lock     *lock
 	kind     *plan.Kind         // nil for the lock alone
-	sort     *plan.Sort         // in place of kind, for random faults
+	nemesis  *plan.Nemesis      // in place of kind, for random faults
 	scenario *scenario.Scenario // nil if the servers of the lock lack this fault in each world
 }
 
-func (x sample) isAlone() bool { return x.kind == nil && x.sort == nil }
+func (x sample) isAlone() bool { return x.kind == nil && x.nemesis == nil }
 
 // withoutFaults is the name of a scenario that has no fault.
 const withoutFaults = "no-fault"
@@ -52,7 +53,7 @@ func (c *Call) fitToWorld(batch runner.Batch) error {
 	for _, x := range c.samples {
 		canRun := slices.Contains(batch.Scenarios, x.scenario)
 		switch {
-		case canRun || x.sort != nil || !slices.Contains(c.locks, x.lock):
+		case canRun || x.nemesis != nil || !slices.Contains(c.locks, x.lock):
 		case x.kind == nil:
 			c.skipLock(x.lock)
 		case x.scenario == nil:
@@ -66,7 +67,7 @@ func (c *Call) fitToWorld(batch runner.Batch) error {
 		return input.BadValue("faults", "%s: %s", first.Kind, first.Why)
 	}
 	c.kinds = c.kindsWhere(c.hasTarget)
-	c.fitSorts(batch)
+	c.fitNemeses(batch)
 	if c.isOneCycle && c.staging == nil {
 		c.result.Settings.For = c.defaultLength()
 	}
@@ -78,10 +79,23 @@ func (c *Call) fitToWorld(batch runner.Batch) error {
 		if slices.Contains(planned, k) {
 			c.result.Settings.Faults = append(c.result.Settings.Faults, k.Name)
 		} else {
-			c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: "--for leaves no time"})
+			c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: c.tooShort(), IsNamed: c.namesFaults})
 		}
 	}
 	return nil
+}
+
+// tooShort names a --for that has room for each kind of fault.
+func (c *Call) tooShort() string {
+	s := &c.result.Settings
+	defer func(given time.Duration) { s.For = given }(s.For)
+	for range 100 {
+		s.For = (s.For + s.For/10 + time.Second).Truncate(time.Second)
+		if len(c.plannedKinds()) == len(c.kinds) {
+			return "the test is too short. Use --for " + s.For.String()
+		}
+	}
+	return "--for leaves no time"
 }
 
 func (c *Call) skipLock(l *lock) {
@@ -92,7 +106,7 @@ func (c *Call) skipLock(l *lock) {
 
 func (c *Call) skipKind(k *plan.Kind, why string) {
 	if slices.Contains(c.kinds, k) {
-		c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: why})
+		c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: why, IsNamed: c.namesFaults})
 		c.kinds = c.kindsWhere(func(other *plan.Kind) bool { return other != k })
 	}
 }

@@ -34,7 +34,7 @@ func (c *Call) planRandom(s *tally.Settings, world string) error {
 	if c.staging != nil {
 		return input.BadValue("faults", "%s: with --redis, chaos leaves the servers alone. To test it on private servers, leave out --redis", plan.Random.Name)
 	}
-	c.sorts = plan.Sorts()
+	c.nemeses = plan.Nemeses()
 	length := min(c.times.RandomRound(), max(c.longestRound(*s), 2*(s.TTL+s.MostWork), 2*c.times.Failover))
 	usual, around := usualSimulatedTime, time.Duration(0)
 	if world != scenario.Simulation { // there, the start and the quiet end of a round take the user's time
@@ -47,14 +47,14 @@ func (c *Call) planRandom(s *tally.Settings, world string) error {
 	s.Faults = []string{plan.Random.Name}
 	s.Rounds = int(rounds)
 	s.RoundLength = max(s.For/rounds-around, min(s.For, length)).Truncate(time.Millisecond)
-	if least := c.mixer(*s, "").LeastEvery(); s.Every != 0 && s.Every < least {
+	if least := c.swarm(*s, "").LeastEvery(); s.Every != 0 && s.Every < least {
 		return input.BadValue("every", "%s: with random faults, it is the mean time between two faults of one machine. Expected at least %s", s.Every, least)
 	}
 	return nil
 }
 
-func (c *Call) mixer(s tally.Settings, series string) plan.Mixer {
-	return plan.Mixer{Seed: s.Seed, Series: series, Sorts: c.sorts, Times: c.times, Length: s.RoundLength, Every: s.Every, Workers: s.Workers}
+func (c *Call) swarm(s tally.Settings, series string) plan.Swarm {
+	return plan.Swarm{Seed: s.Seed, Series: series, Nemeses: c.nemeses, Times: c.times, Length: s.RoundLength, Every: s.Every, Workers: s.Workers}
 }
 
 func (c *Call) isRandom() bool { return c.result.IsRandom() }
@@ -65,21 +65,21 @@ func (c *Call) machinesOf(l *lock) plan.Machines {
 	return plan.Machines{Workers: s.HostNames(), Servers: s.NodeNames(), Stores: s.DataNodes()}
 }
 
-// addRandomSamples asks for each sort whether a lock can get it.
+// addRandomSamples asks for each nemesis whether a lock can get it.
 func (c *Call) addRandomSamples(l *lock) {
-	for _, sort := range c.sorts {
-		r := round{length: 8 * c.times.TTL, drawn: sort.Sample(c.times, c.machinesOf(l), l.target())}
-		s, _ := c.experiment(l, r, scenario.Word(sort.Noun), l.guards()[0]) // the lock is valid, so only the fault can be refused
-		c.samples = append(c.samples, sample{lock: l, sort: sort, scenario: s})
+	for _, nemesis := range c.nemeses {
+		r := round{length: 8 * c.times.TTL, drawn: nemesis.Sample(c.times, c.machinesOf(l), l.target())}
+		s, _ := c.experiment(l, r, scenario.Word(nemesis.Noun), l.guards()[0]) // the lock is valid, so only the fault can be refused
+		c.samples = append(c.samples, sample{lock: l, nemesis: nemesis, scenario: s})
 	}
 }
 
-// fitSorts leaves out each sort that one of the locks cannot get here.
-func (c *Call) fitSorts(batch runner.Batch) {
-	skip := func(sort *plan.Sort, why string) {
-		if i := slices.Index(c.sorts, sort); i >= 0 {
-			c.sorts = slices.Delete(c.sorts, i, i+1)
-			c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: sort.Noun, Why: why})
+// fitNemeses leaves out each nemesis that one of the locks cannot get here.
+func (c *Call) fitNemeses(batch runner.Batch) {
+	skip := func(nemesis *plan.Nemesis, why string) {
+		if i := slices.Index(c.nemeses, nemesis); i >= 0 {
+			c.nemeses = slices.Delete(c.nemeses, i, i+1)
+			c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: nemesis.Noun, Why: why})
 		}
 	}
 	if c.result.World != scenario.Local {
@@ -91,8 +91,8 @@ func (c *Call) fitSorts(batch runner.Batch) {
 		}
 	}
 	for _, x := range c.samples {
-		if x.sort != nil && slices.Contains(c.locks, x.lock) && !slices.Contains(batch.Scenarios, x.scenario) {
-			skip(x.sort, "these servers cannot have it with "+c.nameOf(x.lock))
+		if x.nemesis != nil && slices.Contains(c.locks, x.lock) && !slices.Contains(batch.Scenarios, x.scenario) {
+			skip(x.nemesis, "these servers cannot have it with "+c.nameOf(x.lock))
 		}
 	}
 }
@@ -102,7 +102,7 @@ func (c *Call) randomJobs(number int) []*job {
 	s := c.result.Settings
 	jobs := c.jobsOf(round{number: number, length: s.RoundLength, isRandom: true})
 	for _, j := range jobs {
-		j.round.drawn = c.mixer(s, j.row.Guard).Mix(number-1).Specs(c.machinesOf(j.lock), j.lock.target())
+		j.round.drawn = c.swarm(s, j.row.Guard).Config(number-1).Specs(c.machinesOf(j.lock), j.lock.target())
 	}
 	return jobs
 }
@@ -134,10 +134,10 @@ func (c *Call) simulateRandom(ctx context.Context, batch runner.Batch, meter *me
 			jobs = append(jobs, c.randomJobs(number)...)
 		}
 		broken := onAllProcessors(ctx, jobs, func(j *job) error {
-			if err := c.assignQuickly(j, "hammer", j.round.number); err != nil {
+			if err := c.assignQuickly(j); err != nil {
 				return err
 			}
-			return j.simulate(batch, batch.Seed+int64(j.round.number)-1)
+			return j.simulate(batch)
 		})
 		// The rounds that Ctrl-C or an error has cut would favour the first locks.
 		if i := slices.IndexFunc(jobs, func(j *job) bool { return j.counts == nil }); i >= 0 {
@@ -157,7 +157,6 @@ func (c *Call) simulateRandom(ctx context.Context, batch runner.Batch, meter *me
 func (c *Call) keepSimulated(ctx context.Context, batch runner.Batch, jobs []*job) error {
 	var kept []*job
 	for _, j := range jobs {
-		j.lock.addSuspects(j)
 		if j.row.Add(j.counts) {
 			kept = append(kept, j)
 		}
@@ -166,15 +165,15 @@ func (c *Call) keepSimulated(ctx context.Context, batch runner.Batch, jobs []*jo
 }
 
 // assignQuickly leaves the faults out of the scenario's file. To write and read them takes a third as long as their run.
-func (c *Call) assignQuickly(j *job, name string, number int) error {
-	s := c.unsaved(j.lock, j.round, name, []string{j.row.Guard})
+func (c *Call) assignQuickly(j *job) error {
+	s := c.unsaved(j.lock, j.round, "hammer", []string{j.row.Guard})
 	s.Faults = nil
 	s, err := asSaved(s)
 	if err != nil {
 		return err
 	}
 	s.Faults = j.round.drawn
-	j.assign(s, number)
+	j.assign(s, j.round.number)
 	return nil
 }
 
@@ -188,8 +187,8 @@ func (j *job) repeatOnDisk(ctx context.Context, batch runner.Batch) (err error) 
 
 // simulate runs a job in memory, and sets its counts. With the same seed, repeatOnDisk records the same history. It
 // returns only an error that ends the call.
-func (j *job) simulate(batch runner.Batch, seed int64) error {
-	h := new(history.History)
+func (j *job) simulate(batch runner.Batch) error {
+	h, seed := new(history.History), batch.Seed+int64(j.round.number)-1
 	run := runner.Run{Name: j.key.String(), World: batch.WorldName, Scenario: j.scenario, Guard: j.key.Guard, Seed: seed, Keep: h}
 	err := run.Thin().DoIn(batch.Around, batch.World, io.Discard)
 	if errors.Is(err, standstill.Err) {

@@ -136,7 +136,7 @@ func checkRecount(t *testing.T, row *tally.Row, runs []string) {
 			}
 		}
 	}
-	for _, x := range row.Trials {
+	for _, x := range row.Tries {
 		o := x.Outcome
 		if o != tally.Broke && o != tally.Stuck && o != tally.Down {
 			o = tally.Held

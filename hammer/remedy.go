@@ -41,17 +41,6 @@ func againstSilence(l *lock) string {
 	return words
 }
 
-// redsyncOf says whether a lock is redsync, and whether it waits for its servers as long as by default.
-func redsyncOf(l *lock) tally.Redsync {
-	switch o := l.Lock.Options; {
-	case l.External() || !l.System.Redsync:
-		return tally.NoRedsync
-	case o.FailFast || o.ContextTimeout || o.ReadTimeout != 0:
-		return tally.HastyRedsync
-	}
-	return tally.StockRedsync
-}
-
 // tryRemedies repeats each failover that has kept the workers of a library away, with the setting of its client against that.
 func (c *Call) tryRemedies(ctx context.Context, batch runner.Batch) error {
 	for i, counted := range c.result.Locks() {

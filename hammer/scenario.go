@@ -24,6 +24,9 @@ const about = "workers hammer the resource under one plan of faults"
 func (c *Call) serversAndClient(l *lock, r round, name string, guards []string) *scenario.Scenario {
 	s := l.Scenario()
 	s.Name, s.About, s.MadeBy = l.Name+"/"+name, about, string(results.KindHammer)
+	if r.isRandom {
+		s.About = tally.RandomAbout
+	}
 	s.Guards, s.Control = guards, scenario.NoControl
 	s.Lock.TTL = locks.Duration(c.timesIn(r.alone()).TTL)
 	if needsSlowerTries(s.Lock) {

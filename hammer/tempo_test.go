@@ -40,8 +40,8 @@ func TestTheTempoFollowsTheRest(t *testing.T) {
 		o.Guards, o.Work, o.Rest, o.Workers = []string{"none"}, want.work, want.rest, want.workers
 		c, _ := simulated(t, o, nil)
 		row := c.result.Rows[0]
-		if row.Added < int64(want.added) || row.Handovers < want.handovers || row.Tries > want.all {
-			t.Errorf("%+v: %d increments, %d handovers and %d tries", want, row.Added, row.Handovers, row.Tries)
+		if row.Added < int64(want.added) || row.Handovers < want.handovers || row.Acquires > want.all {
+			t.Errorf("%+v: %d increments, %d handovers and %d tries", want, row.Added, row.Handovers, row.Acquires)
 		}
 		if want.work != "0s" && 2*row.Held < row.Worked {
 			t.Errorf("the lock was held for %s of %s", row.Held, row.Worked)
@@ -107,7 +107,7 @@ func TestARoundFitsIntoItsHistory(t *testing.T) {
 	}
 	c.result.Unfinished = ""
 	expect(t, c, results.ExitExpected, "With one Redis, chaos slowed the workers down")
-	if tries := c.result.Rows[0].Tries; tries < 100 || tries > 110 {
+	if tries := c.result.Rows[0].Acquires; tries < 100 || tries > 110 {
 		t.Errorf("five workers tried %d times in two seconds", tries)
 	}
 }

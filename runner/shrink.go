@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/history"
 	"lockchaos/internal/standstill"
+	"lockchaos/results"
 	"lockchaos/scenario"
 )
 
@@ -28,6 +30,8 @@ type Shrinker struct {
 	Seeds  int
 	Kind   string // the kind of the finding, with or without a cause: double-grant/state-loss, double-grant
 	Budget int    // maximum number of runs
+	// Incidents, if set, names what a run shows. Kind is then one of these, and no finding.
+	Incidents func(*history.History, *scenario.Scenario) ([]results.Incident, error)
 	// Tried is called after each schedule, with the number of runs and the smallest schedule so
 	// far.
 	Tried func(runs int, best *scenario.Scenario)
@@ -41,6 +45,7 @@ type Shrinker struct {
 	allowInconclusive bool          // the first run was inconclusive
 	seed              int64
 	last              Seed
+	shown             []SeedFinding // the findings or the incidents of last
 	// failed has the hashes of scenario files that did not reproduce the finding with any seed. The
 	// search often produces the same file again.
 	failed map[[sha256.Size]byte]bool
@@ -82,7 +87,7 @@ func (k *Shrinker) Shrink(ctx context.Context, s *scenario.Scenario) error {
 		return fmt.Errorf("%w: %s", ErrNotReproduced, k.Kind)
 	}
 	k.allowInconclusive, k.firstKinds = k.last.Outcome == checker.Inconclusive, safety(k.last)
-	k.foundAt = k.last.Findings[slices.IndexFunc(k.last.Findings, k.wanted)].at
+	k.foundAt = k.shown[slices.IndexFunc(k.shown, k.wanted)].at
 	k.best = first
 	k.withoutTimeLimit()
 	k.oneFault()
@@ -126,6 +131,8 @@ func (k *Shrinker) renamed(s *scenario.Scenario) (*scenario.Scenario, error) {
 	c := *s
 	if !strings.HasSuffix(s.Name, shrunkSuffix) {
 		c.Name = s.Name + shrunkSuffix
+	}
+	if c.Name != s.Name && s.MadeBy == "" { // a command may read the text that it wrote
 		c.About = fmt.Sprintf("the part of %s that leads to %s", s.Name, k.Kind)
 	}
 	return k.file(c)
@@ -166,7 +173,11 @@ func (k *Shrinker) reproducesWith(s *scenario.Scenario, seed int64) bool {
 	if k.mustStop() {
 		return false
 	}
-	k.last = runSeed(k.Bubble, k.World, s, k.Guard, seed)
+	k.shown = nil
+	k.last = runSeed(k.Bubble, k.World, s, k.Guard, seed, k.noteIncidents)
+	if k.Incidents == nil {
+		k.shown = k.last.Findings
+	}
 	if standstill.In(k.last.Error) {
 		k.stop(errors.New(k.last.Error))
 	}
@@ -179,9 +190,19 @@ func (k *Shrinker) reproducesWith(s *scenario.Scenario, seed int64) bool {
 	return k.same(k.last)
 }
 
+func (k *Shrinker) noteIncidents(h *history.History, s *scenario.Scenario) {
+	if k.Incidents == nil {
+		return
+	}
+	all, _ := k.Incidents(h, s) // a run that cannot be judged shows nothing
+	for _, x := range all {
+		k.shown = append(k.shown, SeedFinding{Kind: x.Kind, at: x.To})
+	}
+}
+
 // same reports whether a run has the finding, and no safety finding that the first run did not have.
 func (k *Shrinker) same(s Seed) bool {
-	there := slices.ContainsFunc(s.Findings, k.wanted)
+	there := slices.ContainsFunc(k.shown, k.wanted)
 	if k.firstKinds == nil { // this is the first run
 		return there
 	}

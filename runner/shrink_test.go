@@ -57,7 +57,7 @@ func TestShrunkFiles(t *testing.T) {
 			continue
 		}
 		guard := s.Guards[0]
-		first := runSeed(func(f func()) { vtime.Bubble(t, f) }, Simulated, s, guard, 1)
+		first := runSeed(func(f func()) { vtime.Bubble(t, f) }, Simulated, s, guard, 1, nil)
 		if first.Simulated > 3 { // skip it, because its runs are slow and have no faults that can be removed
 			continue
 		}

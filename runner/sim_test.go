@@ -89,7 +89,7 @@ func TestDeterminism(t *testing.T) {
 		if !bytes.Equal(want, got) {
 			t.Fatalf("%s guard %s seed %d: the histories differ from line %d on", s.Name, guard, seed, firstLine(want, got))
 		}
-		thin := runSeed(func(f func()) { vtime.Bubble(t, f) }, Simulated, s, guard, seed)
+		thin := runSeed(func(f func()) { vtime.Bubble(t, f) }, Simulated, s, guard, seed, nil)
 		if thin.Hash != fmt.Sprintf("%x", sha256.Sum256(want)) {
 			t.Errorf("%s guard %s seed %d: the thin client gives another history than go-redis", s.Name, guard, seed)
 		}

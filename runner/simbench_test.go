@@ -34,7 +34,7 @@ func BenchmarkSimulation(b *testing.B) {
 	var simulated, locks float64
 	before := processorTime(b)
 	for b.Loop() {
-		out := inBubble(b, func(bubble func(func())) Seed { return runSeed(bubble, Simulated, s, "none", 1) })
+		out := inBubble(b, func(bubble func(func())) Seed { return runSeed(bubble, Simulated, s, "none", 1, nil) })
 		if out.Outcome != checker.Safe {
 			b.Fatal(out)
 		}

@@ -52,7 +52,7 @@ type SeedFinding struct {
 // RunSeed runs one seed of a scenario with one guard in its own bubble, and saves nothing. If the
 // result is not safe or has findings, it runs the seed again and compares the hashes.
 func RunSeed(bubble func(func()), w World, s *scenario.Scenario, guard string, seed int64) Seed {
-	out := runSeed(bubble, w, s, guard, seed)
+	out := runSeed(bubble, w, s, guard, seed, nil)
 	if standstill.In(out.Error) {
 		return out
 	}
@@ -87,7 +87,8 @@ func (r Run) hash(bubble func(func()), w World) (string, error) {
 // remove it from there during the second run of a seed.
 var spare atomic.Pointer[[]history.Event]
 
-func runSeed(bubble func(func()), w World, s *scenario.Scenario, guard string, seed int64) Seed {
+// runSeed lends the history to read, unless that is nil.
+func runSeed(bubble func(func()), w World, s *scenario.Scenario, guard string, seed int64, read func(*history.History, *scenario.Scenario)) Seed {
 	out := Seed{Scenario: s.Name, System: s.Lock.System, Guard: guard, Seed: seed,
 		Repeat: repeat(s, scenario.Simulation, guard, seed)}
 	drawn, err := s.Drawn(seed)
@@ -116,6 +117,9 @@ func runSeed(bubble func(func()), w World, s *scenario.Scenario, guard string, s
 	}
 	out.Outcome, out.Reasons, out.Grants, out.Refused = v.Outcome, v.Reasons, v.Counts.Grants, v.Counts.Stale
 	out.Findings = seedFindings(v)
+	if read != nil {
+		read(h, drawn)
+	}
 	return out
 }
 

@@ -71,6 +71,9 @@ func (r *Run) leftByAcquire(l *Lock, t *Tenure) (x Leftover, ok bool) {
 	if r.History.Header.Stepped && r.takenBack(l, t) && r.LastOf([]string{history.CutsReplication}, Pos(o.Call), r.ReturnPos(o), "") != nil {
 		return x, false // it has waited for its replica in vain, and has cleaned up
 	}
+	if !r.History.Header.Stepped && o.Result() == history.OK && t.End != nil && By(t.End, t.Host) && t.End.Change.Sent < o.Ret.Seq {
+		return x, false // a later command of the same acquire has replaced it
+	}
 	x = Leftover{Origin: FailedAcquire, Hindrance: r.Hindered(o, t), Op: o, From: AtEvent(t.Set)}
 	if x.Hindrance == Unhindered && r.waitedForOthers(l, o, t) {
 		return x, false

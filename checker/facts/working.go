@@ -1,12 +1,22 @@
 package facts
 
+import (
+	"slices"
+
+	"lockchaos/history"
+)
+
 // Working returns the intervals in which the hosts worked as holders of a lock, sorted by start. Each lasts from
 // a grant until its last operation reached the resource, even if the guard refused it. Unlike a belief, it does not
-// end with the lease: a host that checks its lease and then pauses still writes. Both bounds are inner bounds.
+// end with the lease: a host that checks its lease and then pauses still writes. A late read does not count,
+// because a host that knows of its loss discards it. Both bounds are inner bounds.
 func (r *Run) Working(l *Lock) []Interval {
 	ends := map[*Grant]int64{}
 	for _, e := range r.Effects(l) {
-		ends[e.Grant] = max(ends[e.Grant], e.After)
+		isBelieved := func(s Interval) bool { return e.After <= s.End }
+		if e.Do == history.Write || e.Grant != nil && slices.ContainsFunc(e.Grant.Belief, isBelieved) {
+			ends[e.Grant] = max(ends[e.Grant], e.After)
+		}
 	}
 	var all []Interval
 	for _, g := range l.Grants {

@@ -71,10 +71,10 @@ With --faults random, nothing is staged. Partitions, late commands, resets, toxi
 With --redis, the lock is on your own Redis. chaos then injects no fault, and you start a failover yourself. At the end, chaos opens a new connection to your Redis. The exit code is then 70 if the server is down, 64 if it refuses the login, 3 if workers hang or stay on the old primary, and 1 if a leftover key blocks the lock.
 
 Exit codes:
-  0    Each fault was tested, and every guard kept its data right. Faults may have caused two holders, outages or a stuck fence.
+  0    Each fault in the table, and each that you named, was tested. Every guard kept its data right. Faults may have caused two holders, outages or a stuck fence.
   1    A client has a bug, two leases were valid at once without a fault, or data was damaged despite its guard.
   2    The result is inconclusive. For example, no other worker asked for the lock during a fault, or chaos could not see the lock.
-  3    A lock stayed stuck, or a worker never recovered from a failover.
+  3    A lock stayed stuck, or a worker never got it again.
   64   A flag is wrong, or your adapter does not start.
   70   chaos or the machine failed. For example, a server died by itself.
   130  The test was interrupted. It prints the counts so far.`
@@ -236,9 +236,6 @@ func offerFailure(out io.Writer, dir string, r *results.Result) {
 	run := filepath.Join(dir, check.Run)
 	if check.Incident != "" {
 		fmt.Fprintf(out, "to share a failure as one file: %s report %s --incident %s -o %[3]s%s\n", program.Name(), program.Quote(run), check.Incident, failure.Extension)
-		if check.Incident != hammer.NeverBack {
-			fmt.Fprintf(out, "to find the Redis command that causes it: give the same lock to %s explore\n", program.OutsideContainers())
-		}
 		fmt.Fprintf(out, "to tolerate every failure of this kind: write %s into a file, and pass --accept FILE\n", check.Incident)
 	} else if saved, err := results.OpenRun(run); err == nil {
 		failure.Offer(out, []*results.Assessment{saved.Assessment})

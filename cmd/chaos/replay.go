@@ -31,7 +31,7 @@ type replayFlags struct {
 
 const replayHelp = `replay repeats a saved run with the same scenario, seed and options. It also repeats a test case that chaos explore has saved, or a failure file. A failure file is a zip file with one run, which you can replay on another machine. To create one, use chaos report RUN -o FILE.zip.
 
-To check a fix, name the fixed lock with --lock.
+To check a fix, name the fixed lock with --lock. If random faults made the failure, the saved lock must also run, as a control. For a sender's own code, that needs your consent.
 
 Exit codes without --lock:
   0    The result is the same as the saved one.
@@ -110,6 +110,10 @@ func (r *replayFlags) path(ctx context.Context, path string) error {
 	if err == nil {
 		r.NameLibrary(&saved.Manifest)
 	}
+	if err == nil && saved.Manifest.World == scenario.Remote && !r.far.given() {
+		fmt.Fprintln(r.Out, "The saved run had remote servers. It runs on real servers of this machine, unless you give --cluster or --node.")
+		saved.Manifest.World = scenario.Local
+	}
 	if err == nil && r.Lock != "" {
 		world := saved.Manifest.World
 		err = saved.ReplaceLock(r.Lock)
@@ -178,6 +182,9 @@ func (r *replayFlags) onServers(ctx context.Context, saved *replay.Saved) error 
 	}
 	if err != nil {
 		return exit.JoinShutdown(exit.Usage(cmp.Or(context.Cause(ctx), err)), end())
+	}
+	r.PrepareControl = func() error {
+		return r.Prepare(ctx, failure.Command(&saved.Manifest), saved.Manifest.HostFolder(saved.Dir))
 	}
 	return exit.JoinShutdown(r.Again(saved, func(run runner.Run, w io.Writer) error { return run.Do(ctx, world, w) }), end())
 }

@@ -32,14 +32,16 @@ func Of(r *tally.Result, place Place) document.Document {
 		t.decision(),
 		one(t.grid(t.corner(), t.blocks()...)),
 		aside(t.shortLegend(), t.onPorcupine()),
-		aside(slices.Concat(t.untested(true), t.spoilt(), notes(r))...),
+		aside(slices.Concat(t.untested(true), t.inconclusive(), notes(r))...),
 		one(document.List{Title: "These settings decide cells:", Items: document.Items(t.conditions()...)}),
 		t.journal(),
 		one(document.List{Title: "Each cause has a file beside the page, for chaos replay:", Items: document.Items(t.files()...)}),
+		one(document.Code{Label: "shrink", Text: t.shrinkCommand(place.Page)}),
 		from(document.Comment, "Settings and versions", one(document.List{Items: document.Items(t.settings()...)})),
 		one(document.Code{Label: "page", Text: place.Page}),
 		one(document.Code{Label: "repeat", Text: r.Command}),
 		aside(t.reach()),
+		t.onExplore(),
 		from(document.Full, "What else the test shows",
 			document.Paragraphs(document.Usual, slices.Concat(t.onStuckFences(), t.onSettings(), t.onLostReleases(), t.untested(false), []string{firstIncident(r)})...),
 			one(t.grid("Longest outage", t.outages())),
@@ -58,6 +60,18 @@ func Of(r *tally.Result, place Place) document.Document {
 func one(b document.Block) []document.Block { return []document.Block{b} }
 
 func decided(texts ...string) []document.Block { return document.Paragraphs(document.Key, texts...) }
+
+func (t table) onExplore() (all []document.Block) {
+	for _, l := range t.locks {
+		if l.Explore != "" {
+			all = append(all, document.Code{Label: "next", Text: l.Explore})
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return append(document.Paragraphs(document.Usual, "explore finds far more bugs in the code of a lock than this test."), all...)
+}
 
 // decision says what is wrong, what follows from the table, and what to do.
 func (t table) decision() (all []document.Block) {

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/outage"
 	"lockchaos/internal/plural"
 	remedies "lockchaos/internal/remedy"
+	"lockchaos/results"
 	"lockchaos/workloads/workload"
 )
 
@@ -22,7 +23,7 @@ import (
 // conclusion returns its paragraphs. An unfinished test gets no advice.
 func (t table) conclusion() []string {
 	switch {
-	case !t.r.HasTrials():
+	case !t.r.HasTries():
 		return []string{"An earlier release saved this test. It did not record whether the work went on, so it supports no advice. Repeat it."}
 	case t.r.Unfinished != "":
 		return []string{"The test did not finish (" + t.r.Unfinished + "), so it gives no advice."}
@@ -61,7 +62,7 @@ func hadTwoHolders(l *tally.Lock) bool {
 
 func kindsOf(tries tally.Cell) []*plan.Kind {
 	return slices.DeleteFunc(append(slices.Clone(plan.Kinds()), tally.Failover, plan.Random), func(k *plan.Kind) bool {
-		return !slices.ContainsFunc(tries, func(t tally.Trials) bool { return t.Kind == k.Name })
+		return !slices.ContainsFunc(tries, func(t tally.Tries) bool { return t.Kind == k.Name })
 	})
 }
 
@@ -81,7 +82,7 @@ func nouns(tries tally.Cell) string {
 func (t table) onLockAlone() string {
 	var sentences []string
 	if broken := names(t.locks, hadTwoHolders); broken != nil {
-		brokeEach := func(x tally.Trial) bool {
+		brokeEach := func(x tally.Try) bool {
 			holds := func(l *tally.Lock) bool {
 				return hadTwoHolders(l) && l.Cell(tally.KindNamed(x.Kind)).Worst() != tally.Broke
 			}
@@ -89,7 +90,7 @@ func (t table) onLockAlone() string {
 		}
 		words := "Two workers had the lock with " + plural.List(broken, "and") + "."
 		first := t.locks[slices.IndexFunc(t.locks, hadTwoHolders)]
-		switch common := first.Trials().Where(brokeEach); {
+		switch common := first.Tries().Where(brokeEach); {
 		case len(common) > 0 && len(broken) > 1 && len(broken) == len(t.locks):
 			words = "No lock prevented two holders after " + nouns(common) + "."
 		case len(common) > 0:
@@ -99,17 +100,28 @@ func (t table) onLockAlone() string {
 	}
 	for _, l := range t.sound() {
 		if !hadTwoHolders(l) {
-			sentences = append(sentences, fmt.Sprintf("With %s, one worker at a time had the lock%s.", l.Name, t.priceOf(t.lockTrials(l))))
+			sentences = append(sentences, fmt.Sprintf("With %s, one worker at a time had the lock%s.", l.Name, t.priceOf(t.lockTries(l))))
 		}
 	}
 	isSuspect := func(l *tally.Lock) bool { return !t.isSound(l) && l.End() == nil } // ends has the others
 	if unsound := names(t.locks, isSuspect); unsound != nil {
-		sentences = append(sentences, "Because of the problems above, this test gives no reason to trust "+plural.List(unsound, "or")+". Fix them, and repeat the test.")
+		sentences = append(sentences, "Because of the problems above, this test gives no reason to trust "+plural.List(unsound, "or")+".", t.nextStep())
 	}
 	return strings.Join(sentences, " ")
 }
 
-func (t table) lockTrials(l *tally.Lock) (all tally.Cell) {
+// nextStep asks for a fix only if the test has proven a defect.
+func (t table) nextStep() string {
+	switch code := t.r.Describe().ExitCode; {
+	case code == results.ExitUnexpected || code == results.ExitAvailability:
+		return "Fix them, and repeat the test."
+	case slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return row.Disturbed > 0 }):
+		return "This machine was busy: repeat the test on a quiet one."
+	}
+	return "The test proves no bug either."
+}
+
+func (t table) lockTries(l *tally.Lock) (all tally.Cell) {
 	for _, k := range append(t.r.Kinds(), tally.Failover) {
 		all = append(all, l.Cell(k)...)
 	}
@@ -266,7 +278,7 @@ func (t table) whatTheWorkDid(tries tally.Cell) string {
 // onSettings names the setting of a client that made it wait for a silent server.
 func (t table) onSettings() (all []string) {
 	for _, l := range t.locks {
-		waited := t.lockTrials(l).WithWork(tally.Down, tally.Slow).Where(func(x tally.Trial) bool { return tally.KindNamed(x.Kind).Silences })
+		waited := t.lockTries(l).WithWork(tally.Down, tally.Slow).Where(func(x tally.Try) bool { return tally.KindNamed(x.Kind).Silences })
 		if len(waited) > 0 && l.AgainstSilence != "" {
 			all = append(all, fmt.Sprintf("%s %s during %s: %s", l.Name, t.whatTheWorkDid(waited), nouns(waited), l.OnSilence()))
 		}
@@ -283,7 +295,7 @@ func (t table) untested(asAWhole bool) (all []string) {
 		for _, k := range t.r.Kinds() {
 			tries := l.Cell(k)
 			hasUntested := len(tries.With(tally.Untested)) > 0 || tries.Worst() == tally.Untested
-			if !t.r.HasTrials() || !l.Applies(k) || !hasUntested || l.Unseen != nil || asAWhole != (tries.Worst() == tally.Untested) {
+			if !t.r.HasTries() || !l.Applies(k) || !hasUntested || l.Unseen != nil || asAWhole != (tries.Worst() == tally.Untested) {
 				continue
 			}
 			faults[tries.Explain()] = append(faults[tries.Explain()], k.Name)
@@ -302,7 +314,7 @@ func (t table) untested(asAWhole bool) (all []string) {
 func (t table) reach() string {
 	s := t.r.Settings
 	switch {
-	case t.r.Staging != nil || !t.r.HasTrials():
+	case t.r.Staging != nil || !t.r.HasTries():
 		return "" // see notes
 	case t.r.IsRandom():
 		return t.randomReach()

@@ -20,7 +20,7 @@ import (
 func (t table) conditions() []string {
 	s := t.r.Settings
 	var all []string
-	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.OfHolder }) && t.r.HasTrials() {
+	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.OfHolder }) && t.r.HasTries() {
 		all = slices.Concat(t.byValue(downAfter), t.byValue(shortTimers), t.byValue(persistence), t.stretchedHold())
 	}
 	if t.r.IsRandom() {
@@ -141,7 +141,7 @@ func (t table) onBareMajorities() (all []string) {
 // onLostReleases explains an outage that is much longer than its failover.
 func (t table) onLostReleases() (all []string) {
 	for _, l := range t.locks {
-		var waited []tally.Trials
+		var waited []tally.Tries
 		for _, k := range []*plan.Kind{plan.Crash, plan.ServerPause} {
 			x := l.Cell(k).WithWork(tally.Back).Sum()
 			isALease := (x.Longest - t.r.Settings.TTL).Abs() < time.Second+t.r.Settings.MostWork

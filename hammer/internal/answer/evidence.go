@@ -92,7 +92,7 @@ func (w *witness) blocksOf(c cell) []document.Block {
 		return slices.Concat(w.told(w.onTries(k), w.ofIncident(w.lock.ExampleOf(k))), w.repeat(k))
 	case len(w.lock.Cell(k)) > 0:
 		return slices.Concat(w.told(w.onTries(k), w.ofTry(decidingTry(w.lock.Cell(k)))), w.repeat(k))
-	case w.r.HasTrials() && slices.Contains(w.r.Kinds(), k):
+	case w.r.HasTries() && slices.Contains(w.r.Kinds(), k):
 		return append(document.Paragraphs(document.Usual, "No try counts: "+w.lock.Cell(k).Explain()+"."), w.repeat(k)...)
 	}
 	return document.Paragraphs(document.Usual, "No run of this lock had such an incident. That is no proof that it cannot happen.")
@@ -114,11 +114,11 @@ func (w *witness) onTries(k *plan.Kind) string {
 }
 
 // decidingTry returns the try that gives a cell its words. For "held", that is one which looked for a second holder.
-func decidingTry(tries tally.Cell) tally.Trials {
+func decidingTry(tries tally.Cell) tally.Tries {
 	worst := tries.Worst()
 	candidates := []tally.Cell{tries.Deciding(worst).With(worst), tries}
 	if worst == tally.Held {
-		candidates = slices.Insert(candidates, 0, tries.With(worst).Where(tally.Trial.SeeksTwoHolders))
+		candidates = slices.Insert(candidates, 0, tries.With(worst).Where(tally.Try.SeeksTwoHolders))
 	}
 	return candidates[slices.IndexFunc(candidates, func(c tally.Cell) bool { return len(c) > 0 })].WorstTries()
 }
@@ -138,8 +138,8 @@ func (w *witness) ofIncident(x *tally.Incident) *tally.Exhibit {
 }
 
 // ofTry takes the numbers from the result, so that they are those of the table.
-func (w *witness) ofTry(tries tally.Trials) *tally.Exhibit {
-	e := w.record(tries.Run).Try(tries.Trial)
+func (w *witness) ofTry(tries tally.Tries) *tally.Exhibit {
+	e := w.record(tries.Run).Try(tries.Try)
 	if e == nil {
 		e = new(tally.Exhibit)
 	}

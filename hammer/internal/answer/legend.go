@@ -12,13 +12,15 @@ import (
 
 // This file explains the words of the table, and says who has checked it.
 
+const randomLegend = "A cell counts the incidents in the runs of all guards."
+
 // meanings explains each outcome that the table has.
 func (t table) meanings() (all []string) {
-	if !t.r.HasTrials() {
+	if !t.r.HasTries() {
 		return nil
 	}
 	if t.r.IsRandom() {
-		return t.randomMeanings()
+		return []string{randomLegend}
 	}
 	if len(t.r.Kinds()) > 0 {
 		all = append(all, `A try is one injection of a fault. A cell shows the worst of its tries with all guards, and "5 of 6" counts them.`)
@@ -56,9 +58,9 @@ func (t table) meanings() (all []string) {
 // shortLegend explains only the words that a reader cannot guess.
 func (t table) shortLegend() (words string) {
 	if t.r.IsRandom() {
-		return joined(t.randomMeanings()...)
+		return randomLegend
 	}
-	if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Trials().With(tally.Broke)) > 0 }) {
+	if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Tries().With(tally.Broke)) > 0 }) {
 		words = "broke: two workers had the lock."
 	}
 	if t.onStuckFences() != nil {
@@ -71,7 +73,7 @@ func (t table) shortLegend() (words string) {
 func (t table) onPorcupine() string {
 	runs := 0
 	for _, row := range t.r.Rows {
-		runs += row.Runs
+		runs += row.Runs - row.Unchecked
 	}
 	var found []string
 	for _, x := range []struct{ answer, words string }{{"no", "two holders"}, {"yes", "no violation"}, {noAnswer, "no answer"}} {

@@ -3,6 +3,7 @@ package answer
 import (
 	"fmt"
 	"math"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
+	"lockchaos/internal/program"
 	"lockchaos/report/stats"
 	"lockchaos/scenario"
 )
@@ -22,7 +24,7 @@ func randomTime(r *tally.Result) string {
 	s := r.Settings
 	length := duration.Exact((time.Duration(r.Rounds) * s.RoundLength).Round(time.Second))
 	words := fmt.Sprintf("%s of random faults for each lock and guard, in %s, lease %s.", length, plural.Count(r.Rounds, "round"), duration.Exact(s.TTL))
-	if x := tally.ChanceOf(r.Rows...); x.Drawn > 0 {
+	if x := tally.StatisticsOf(r.Rows...); x.Drawn > 0 {
 		words += fmt.Sprintf(" Each machine fails about every %.0f s.", max(1, x.MachineTime.Seconds()/float64(x.Drawn)))
 	}
 	return words
@@ -30,15 +32,6 @@ func randomTime(r *tally.Result) string {
 
 func roundsDone(r *tally.Result) string {
 	return fmt.Sprintf("%d of %s done", r.Rounds, plural.Count(r.Settings.Rounds, "round"))
-}
-
-func (t table) isShrunk() bool { return t.r.World == scenario.Simulation }
-
-func (t table) randomCorner() string {
-	if t.isShrunk() {
-		return "Two holders (fewest faults)"
-	}
-	return "Two holders, by cause"
 }
 
 // causes has a line for each cause that any lock had.
@@ -64,16 +57,13 @@ func (t table) eachCause() (all []line) {
 
 func causeCell(l *tally.Lock, k *plan.Kind) cell {
 	n := l.Incidents(k.Name)
-	switch fewest := l.Evidence(k.Name).Fewest; {
-	case n == 0 && !l.Applies(k):
-		return cell{Text: notApplicable}
-	case n == 0:
-		return cell{Text: "none", Tone: good}
-	case fewest == nil:
+	switch {
+	case n > 0:
 		return cell{Text: fmt.Sprint(n), Tone: bad}
-	default:
-		return cell{Text: fmt.Sprintf("%d (%d)", n, *fewest), Tone: bad}
+	case !l.Applies(k):
+		return cell{Text: notApplicable}
 	}
+	return cell{Text: "none", Tone: good}
 }
 
 func (t table) randomMeasures() []line {
@@ -88,16 +78,8 @@ func (t table) randomMeasures() []line {
 			}
 			return cell{Text: duration.Seconds((&tally.Lock{Rows: t.r.Unfenced(l)}).Outage())}
 		}),
-		t.line(0, "Faults that took effect", func(l *tally.Lock) cell { return cell{Text: fmt.Sprint(tally.ChanceOf(l.Rows...).Faults)} }),
+		t.line(0, "Faults that took effect", func(l *tally.Lock) cell { return cell{Text: fmt.Sprint(tally.StatisticsOf(l.Rows...).Faults)} }),
 	}
-}
-
-func (t table) randomMeanings() []string {
-	all := []string{"A cell counts the incidents in the runs of all guards."}
-	if t.isShrunk() {
-		all = append(all, "In brackets: the fewest faults with which a shorter run had the same cause, if we found one.")
-	}
-	return all
 }
 
 // ranking names the pairs of locks whose difference is beyond chance. It compares only the guards that both had.
@@ -107,7 +89,7 @@ func (t table) ranking() string {
 	var sentences []string
 	for _, a := range locks {
 		safer := names(locks, func(b *tally.Lock) bool {
-			x, y := tally.ChanceOf(rowsAlsoIn(a, b)...).TwoHolders(), tally.ChanceOf(rowsAlsoIn(b, a)...).TwoHolders()
+			x, y := tally.StatisticsOf(rowsAlsoIn(a, b)...).TwoHolders(), tally.StatisticsOf(rowsAlsoIn(b, a)...).TwoHolders()
 			return x.N*y.Of < y.N*x.Of && stats.Fisher(x, y) < risk
 		})
 		busier := names(locks, func(b *tally.Lock) bool {
@@ -135,11 +117,11 @@ func rowsAlsoIn(l, other *tally.Lock) []*tally.Row {
 	return slices.DeleteFunc(slices.Clone(l.Rows), func(row *tally.Row) bool { return rowsLike(row, []*tally.Lock{other}) == nil })
 }
 
-// spoilt counts the runs with a gap, if they are too few to make the test inconclusive.
-func (t table) spoilt() (all []string) {
+// inconclusive counts the runs with a gap, if they are too few to make the test inconclusive.
+func (t table) inconclusive() (all []string) {
 	for _, row := range t.r.Rows {
 		if row.Gap != nil && !row.HasGap() {
-			all = append(all, fmt.Sprintf("%s: %d of %d runs prove less than the others. In the first, %s.", nameOf(row), tally.ChanceOf(row).Spoilt, row.Runs, row.Gap.Words))
+			all = append(all, fmt.Sprintf("%s: %d of %d runs prove less than the others. In the first, %s.", nameOf(row), tally.StatisticsOf(row).Inconclusive, row.Runs, row.Gap.Words))
 		}
 	}
 	return all
@@ -162,6 +144,18 @@ func (t table) files() (all []string) {
 		}
 	}
 	return all
+}
+
+// shrinkCommand returns the command that shrinks the first file with a whole simulated round, or "".
+func (t table) shrinkCommand(page string) string {
+	for _, l := range t.locks {
+		for _, e := range l.Rows[0].Evidence {
+			if e.File != "" && e.Fewest == nil && t.r.World == scenario.Simulation {
+				return program.Name() + " shrink " + program.Quote(filepath.Join(filepath.Dir(page), e.File))
+			}
+		}
+	}
+	return ""
 }
 
 func (t table) randomReach() string {

@@ -71,13 +71,13 @@ func (t table) blocks() [][]line {
 // corner stands above the labels of the first block. It has the number of tries if all kinds of fault had the same.
 func (t table) corner() string {
 	if t.r.IsRandom() {
-		return t.randomCorner()
+		return "Two holders, by cause"
 	}
 	var counts []int
 	for _, l := range t.locks {
 		for _, k := range t.r.Kinds() {
 			if l.Applies(k) {
-				counts = append(counts, l.Trials().Where(func(x tally.Trial) bool { return x.Kind == k.Name && x.SeeksTwoHolders() }).N())
+				counts = append(counts, l.Tries().Where(func(x tally.Try) bool { return x.Kind == k.Name && x.SeeksTwoHolders() }).N())
 			}
 		}
 	}
@@ -126,7 +126,7 @@ func (t table) kindLines(of func(*tally.Lock, *plan.Kind) cell) (all []line) {
 func (t table) faults() (all []line) {
 	kinds := t.r.Kinds()
 	all = t.kindLines(func(l *tally.Lock, k *plan.Kind) cell { return t.faultCell(l, k).about(k) })
-	if t.r.Staging != nil && t.r.HasTrials() {
+	if t.r.Staging != nil && t.r.HasTries() {
 		all = append(all, t.line(1, tally.Failover.Row, t.failoverCell))
 	}
 	var unplanned []line
@@ -159,7 +159,7 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 	if !l.Applies(k) {
 		return cell{Text: notApplicable}
 	}
-	if !t.r.HasTrials() {
+	if !t.r.HasTries() {
 		rate := l.Rate(k)
 		return cell{Text: fmt.Sprintf("broke %d of %d", rate.N, rate.Of), Tone: map[bool]document.Tone{true: bad}[rate.N > 0]}
 	}
@@ -248,7 +248,7 @@ func (t table) data() []line {
 }
 
 func (t table) dataCell(row *tally.Row) cell {
-	tries := tally.Cell(row.Trials)
+	tries := tally.Cell(row.Tries)
 	lacksEvidence := row.HasGap() || row.Unseen != nil || row.Error != nil || row.Added == 0 || row.Data != oracle.AnswerOK || len(tries) > 0 && tries.Worst() == tally.Untested
 	switch {
 	case row.WrongWrites > 0 && !t.hasFaults():
@@ -270,7 +270,7 @@ func (t table) hasFaults() bool { return len(t.r.Kinds()) > 0 || t.r.IsRandom() 
 
 // measures has the numbers that compare locks. With faults, the cells have the outages, and the page the counts.
 func (t table) measures() []line {
-	if t.hasFaults() && t.r.HasTrials() {
+	if t.hasFaults() && t.r.HasTries() {
 		return nil
 	}
 	return []line{t.line(0, "Longest outage", t.outageCell), t.speed()}
@@ -295,7 +295,7 @@ func (t table) writeCounts() (all []line) {
 
 // outageCell includes the tries that broke, and the times between the faults.
 func (t table) outageCell(l *tally.Lock) cell {
-	tries := t.lockTrials(l)
+	tries := t.lockTries(l)
 	if slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil && row.Outage.Length > 2*t.r.Settings.TTL }) {
 		return t.outcomeCell(tally.Stuck, nil)
 	}
@@ -344,7 +344,7 @@ func verdictCell(answer string, writes int64) cell {
 
 // outages has the longest time without work for each kind of fault, also if it broke the lock.
 func (t table) outages() []line {
-	if !t.r.HasTrials() || t.r.IsRandom() {
+	if !t.r.HasTries() || t.r.IsRandom() {
 		return nil
 	}
 	return t.kindLines(func(l *tally.Lock, k *plan.Kind) cell {

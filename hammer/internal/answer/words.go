@@ -113,6 +113,9 @@ func problems(r *tally.Result) (all, accepted []string) {
 			all = append(all, tally.DoubtAbout(l, m)+". What was seen: "+m.Words+".")
 		}
 	}
+	if slices.ContainsFunc(r.Skipped, func(skip tally.Skip) bool { return skip.IsNamed }) {
+		all = append(all, "Inconclusive, because a fault that you named never ran. "+joined(skipped(r)...))
+	}
 	for _, worst := range []int{results.ExitUnexpected, results.ExitUsage, results.ExitHarness, results.ExitInconclusive, results.ExitAvailability} {
 		for _, row := range r.Rows {
 			p, code := row.Failure()
@@ -175,13 +178,8 @@ func notes(r *tally.Result) (all []string) {
 		all = append(all, "With "+plural.List(locks, "and")+", chaos slowed the workers down, to keep the recording small enough.")
 	}
 	all = slices.Concat(all, tableOf(r).addressNotes(), tableOf(r).stagingNotes(), r.RedisSettings)
-	var nouns []string
-	for i, skip := range r.Skipped {
-		nouns = append(nouns, tally.KindNamed(skip.Kind).Noun)
-		if i+1 == len(r.Skipped) || r.Skipped[i+1].Why != skip.Why {
-			all = append(all, fmt.Sprintf("No %s: %s.", strings.Join(nouns, ", no "), skip.Why))
-			nouns = nil
-		}
+	if !slices.ContainsFunc(r.Skipped, func(skip tally.Skip) bool { return skip.IsNamed }) {
+		all = append(all, skipped(r)...)
 	}
 	if locks := locksOf(r, tableOf(r).caughtUpByLuck); locks != nil {
 		all = append(all, "With "+plural.List(locks, "and")+", tokens fell back, and caught up only by luck. After longer use, the fence could get stuck.")
@@ -193,6 +191,18 @@ func notes(r *tally.Result) (all []string) {
 	}
 	if disturbed > 0 {
 		all = append(all, fmt.Sprintf("This machine was busy in %d of %d runs, so their outages may look too long.", disturbed, runs))
+	}
+	return all
+}
+
+func skipped(r *tally.Result) (all []string) {
+	var nouns []string
+	for i, skip := range r.Skipped {
+		nouns = append(nouns, tally.KindNamed(skip.Kind).Noun)
+		if i+1 == len(r.Skipped) || r.Skipped[i+1].Why != skip.Why {
+			all = append(all, fmt.Sprintf("No %s: %s.", strings.Join(nouns, ", no "), skip.Why))
+			nouns = nil
+		}
 	}
 	return all
 }

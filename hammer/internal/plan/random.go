@@ -12,15 +12,15 @@ import (
 	"lockchaos/faults"
 )
 
-// This file draws the random faults of a round. sorts.go writes each of them as faults of a scenario.
+// This file draws the random faults of a round. nemeses.go writes each of them as faults of a scenario.
 
 // Random stands for all random faults. It is no row of the table, so Kinds leaves it out.
 var Random = &Kind{Name: "random", Row: "random faults", Noun: "random fault", Nouns: "random faults"}
 
-// Mix is what one round of random faults has in common for all locks.
-type Mix struct {
-	// OfWorkers and OfServers are the sorts that occur.
-	OfWorkers, OfServers []*Sort
+// Config is what one round of random faults has in common for all locks.
+type Config struct {
+	// OfWorkers and OfServers are the nemeses that occur.
+	OfWorkers, OfServers []*Nemesis
 	// Scale is the mean length of a fault. Every is the mean time between two faults of one machine.
 	Scale, Every time.Duration
 	// Length is the time in which all faults begin and end.
@@ -35,45 +35,45 @@ func (t Times) RandomRound() time.Duration {
 	return max(15*time.Second, 4*t.TTL, 2*t.Failover, 10*(t.Work+t.Rest)).Round(time.Second)
 }
 
-// Mixer draws the mixes of a series of rounds.
-type Mixer struct {
+// Swarm is swarm testing: each round of a series gets only a few of the nemeses.
+type Swarm struct {
 	Seed int64
 	// Series tells apart several series of one seed.
-	Series string
-	Sorts  []*Sort
-	Times  Times
-	// Length is as in Mix. Every is 0 for a time that suits the scale of each round.
+	Series  string
+	Nemeses []*Nemesis
+	Times   Times
+	// Length is as in Config. Every is 0 for a time that suits the scale of each round.
 	Length, Every time.Duration
 	Workers       int
 }
 
 // LeastEvery returns the shortest Every with which the faults of a round still fit into a scenario file.
-func (x Mixer) LeastEvery() time.Duration {
+func (x Swarm) LeastEvery() time.Duration {
 	const mostFaults, usualServers, step = 180, 6, 100 * time.Millisecond
 	return (x.Length*time.Duration(x.Workers+usualServers)/mostFaults + step).Truncate(step)
 }
 
-// Mix returns the mix of a round, counted from 0. Each sort and each range of lengths gets its turn within a few rounds.
-func (x Mixer) Mix(round int) Mix {
+// Config returns that of a round, counted from 0. Each nemesis and each range of lengths gets its turn within a few rounds.
+func (x Swarm) Config(round int) Config {
 	const usualEvery = 3 * time.Second
-	m := Mix{Length: x.Length, times: x.Times, seed: stream(uint64(x.Seed), x.Series, round).Uint64()}
-	m.OfWorkers = x.some(round, "workers", func(s *Sort) bool { return s.ofWorker != nil })
-	m.OfServers = x.some(round, "servers", func(s *Sort) bool { return s.ofServer != nil })
+	m := Config{Length: x.Length, times: x.Times, seed: stream(uint64(x.Seed), x.Series, round).Uint64()}
+	m.OfWorkers = x.some(round, "workers", func(s *Nemesis) bool { return s.ofWorker != nil })
+	m.OfServers = x.some(round, "servers", func(s *Nemesis) bool { return s.ofServer != nil })
 	t := x.Times
 	ranges := [][2]time.Duration{{2 * time.Millisecond, t.TTL / 20}, {t.TTL / 20, t.TTL / 4}, {t.TTL / 4, t.TTL}, {t.TTL, max(3*t.TTL, t.Failover)}}
 	lengths := ranges[x.dealt(round, "scale", len(ranges))]
-	m.Scale = anyMagnitude(stream(m.seed, "scale", 0), lengths[0], lengths[1])
+	m.Scale = logUniform(stream(m.seed, "scale", 0), lengths[0], lengths[1])
 	m.Every = cmp.Or(x.Every, min(max(usualEvery, x.LeastEvery(), 3*m.Scale), x.Length))
 	return m
 }
 
-// some returns the sort whose turn it is, and up to two others.
-func (x Mixer) some(round int, of string, fits func(*Sort) bool) []*Sort {
-	all := slices.DeleteFunc(slices.Clone(x.Sorts), func(s *Sort) bool { return !fits(s) })
+// some returns the nemesis whose turn it is, and up to two others.
+func (x Swarm) some(round int, of string, fits func(*Nemesis) bool) []*Nemesis {
+	all := slices.DeleteFunc(slices.Clone(x.Nemeses), func(s *Nemesis) bool { return !fits(s) })
 	if len(all) == 0 {
 		return nil
 	}
-	chosen := []*Sort{all[x.dealt(round, of, len(all))]}
+	chosen := []*Nemesis{all[x.dealt(round, of, len(all))]}
 	rng := stream(uint64(x.Seed), x.Series+" more "+of, round)
 	for range rng.IntN(3) {
 		chosen = append(chosen, oneOf(rng, all...))
@@ -82,7 +82,7 @@ func (x Mixer) some(round int, of string, fits func(*Sort) bool) []*Sort {
 }
 
 // dealt returns the card of a round from a deck of n, which is shuffled whenever it is empty.
-func (x Mixer) dealt(round int, deck string, n int) int {
+func (x Swarm) dealt(round int, deck string, n int) int {
 	return stream(uint64(x.Seed), x.Series+" "+deck, round/n).Perm(n)[round%n]
 }
 
@@ -95,7 +95,7 @@ type Machines struct {
 
 // Specs returns the faults of all machines, in the order of their times. The parts of one fault have the same Try. Each
 // machine has a stream of its own, so its faults do not depend on the other machines.
-func (m Mix) Specs(all Machines, on Target) (specs []faults.Spec) {
+func (m Config) Specs(all Machines, on Target) (specs []faults.Spec) {
 	var drawn [][]spec
 	for _, name := range slices.Concat(all.Workers, all.Servers) {
 		drawn = append(drawn, m.faultsOf(name, all, on)...)
@@ -119,22 +119,22 @@ func completed(parts []spec, try int) []spec {
 	return parts
 }
 
-func (m Mix) faultsOf(machine string, all Machines, on Target) (drawn [][]spec) {
+func (m Config) faultsOf(machine string, all Machines, on Target) (drawn [][]spec) {
 	isWorker := slices.Contains(all.Workers, machine)
-	sorts := m.OfServers
+	nemeses := m.OfServers
 	if isWorker {
-		sorts = m.OfWorkers
+		nemeses = m.OfWorkers
 	}
 	rng := stream(m.seed, machine, 0)
 	var free time.Duration
-	for at := waitingTime(rng, m.Every); at < m.Length && sorts != nil; at += waitingTime(rng, m.Every) {
-		sort := oneOf(rng, sorts...)
+	for at := exponential(rng, m.Every); at < m.Length && nemeses != nil; at += exponential(rng, m.Every) {
+		nemesis := oneOf(rng, nemeses...)
 		d := &draft{Machines: all, on: on, times: m.times, machine: machine, isFirst: drawn == nil, at: at, end: m.Length}
-		d.length = min(waitingTime(rng, m.Scale), 4*m.Scale, m.Length-at)
+		d.length = min(exponential(rng, m.Scale), 4*m.Scale, m.Length-at)
 		d.rng = stream(rng.Uint64(), "", 0)
-		write := sort.ofServer
+		write := nemesis.ofServer
 		if isWorker {
-			write = sort.ofWorker
+			write = nemesis.ofWorker
 		}
 		parts := write(d)
 		switch {
@@ -149,8 +149,8 @@ func (m Mix) faultsOf(machine string, all Machines, on Target) (drawn [][]spec) 
 	return drawn
 }
 
-// Sample returns example faults of this sort. The caller uses them to check that the servers can run the sort.
-func (s *Sort) Sample(t Times, all Machines, on Target) (specs []faults.Spec) {
+// Sample returns example faults of this nemesis. The caller uses them to check that the servers can run it.
+func (s *Nemesis) Sample(t Times, all Machines, on Target) (specs []faults.Spec) {
 	for machine, write := range map[string]func(*draft) []spec{all.Workers[0]: s.ofWorker, all.Servers[0]: s.ofServer} {
 		if write != nil {
 			specs = append(specs, write(&draft{Machines: all, on: on, times: t, machine: machine, isFirst: true, length: t.TTL, rng: stream(0, "", 0)})...)
@@ -170,12 +170,12 @@ func oneOf[T any](rng *rand.Rand, all ...T) T { return all[rng.IntN(len(all))] }
 // grain keeps two faults from the same instant, at which the simulation has no fixed order.
 const grain = 5 * time.Microsecond
 
-// waitingTime draws the time until an event that is equally likely at each moment.
-func waitingTime(rng *rand.Rand, mean time.Duration) time.Duration {
+// exponential draws the time until an event that is equally likely at each moment.
+func exponential(rng *rand.Rand, mean time.Duration) time.Duration {
 	return max(time.Duration(rng.ExpFloat64()*float64(mean)), time.Millisecond).Round(grain)
 }
 
-// anyMagnitude draws each order of magnitude equally often.
-func anyMagnitude(rng *rand.Rand, least, most time.Duration) time.Duration {
+// logUniform draws each order of magnitude equally often.
+func logUniform(rng *rand.Rand, least, most time.Duration) time.Duration {
 	return time.Duration(float64(least) * math.Pow(float64(most)/float64(least), rng.Float64())).Round(time.Millisecond)
 }

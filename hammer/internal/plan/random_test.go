@@ -15,7 +15,7 @@ var (
 	oneServer = Machines{workers, []string{"n1"}, []string{"n1"}}
 	five      = Machines{workers, []string{"n1", "n2", "n3", "n4", "n5"}, []string{"n1", "n2", "n3", "n4", "n5"}}
 	sentinels = Machines{workers, []string{"n1", "n2", "n3", "s1", "s2", "s3"}, []string{"n1", "n2", "n3"}}
-	mixer     = Mixer{Seed: 3, Sorts: Sorts(), Times: Times{TTL: time.Second, Work: 50 * time.Millisecond, Failover: 3 * time.Second}, Length: 15 * time.Second}
+	swarm     = Swarm{Seed: 3, Nemeses: Nemeses(), Times: Times{TTL: time.Second, Work: 50 * time.Millisecond, Failover: 3 * time.Second}, Length: 15 * time.Second}
 )
 
 func TestWorkersGetTheSameFaultsWithEachLock(t *testing.T) {
@@ -23,7 +23,7 @@ func TestWorkersGetTheSameFaultsWithEachLock(t *testing.T) {
 		var seen []string
 		for _, all := range []Machines{oneServer, five, sentinels} {
 			var text string
-			for _, parts := range mixer.Mix(round).faultsOf("w2", all, Target{IsRedis: true}) {
+			for _, parts := range swarm.Config(round).faultsOf("w2", all, Target{IsRedis: true}) {
 				for _, s := range parts {
 					text += fmt.Sprintln(s.Kind, s.From.At, s.For, s.By, s.Direction, s.Commands, s.Type)
 				}
@@ -42,7 +42,7 @@ func TestEachMachineFailsEquallyOften(t *testing.T) {
 	for _, machine := range slices.Concat(sentinels.Workers, sentinels.Servers) {
 		n := 0
 		for round := range 2000 {
-			n += len(mixer.Mix(round).faultsOf(machine, sentinels, on))
+			n += len(swarm.Config(round).faultsOf(machine, sentinels, on))
 		}
 		counts = append(counts, n)
 	}
@@ -56,9 +56,9 @@ func TestRoundsDifferAndFaultsOverlap(t *testing.T) {
 	seen, overlaps := map[string]bool{}, 0
 	shortest, longest := time.Hour, time.Duration(0)
 	for round := range 40 {
-		m := mixer.Mix(round)
+		m := swarm.Config(round)
 		if len(m.OfWorkers) > 3 || len(m.OfServers) > 3 {
-			t.Errorf("round %d has more than a few sorts", round)
+			t.Errorf("round %d has more than a few nemeses", round)
 		}
 		shortest, longest = min(shortest, m.Scale), max(longest, m.Scale)
 		var before faults.Spec

@@ -30,7 +30,7 @@ var (
 	LostLease    = newCause("lost-lease", "its lease ended unnoticed", "A fault delayed an acquire, or kept a renewal away, and the worker went on.")
 	LostLock     = newCause("lost-lock", "a server lost the lock", "A server came back without the lock, or a replica without it took over.")
 	EarlyExpiry  = newCause("early-expiry", "a server's clock was wrong", "The lock expired on a server before its lease was over.")
-	TwoMasters   = newCause("two-masters", "two masters", "The old master still ran while a new one gave the lock.")
+	SplitBrain   = newCause("two-masters", "two masters", "The old master still ran while a new one gave the lock.")
 	LateCommand  = newCause("late-command", "a late command removed the lock", "A delayed command of an earlier try removed the lock of a later one.")
 	ClientBug    = newCause("client-bug", "a bug of the client", "A client removed or took the lock of another worker.")
 	Unexplained  = newCause("unexplained", "for an unknown reason", "The record of the servers does not show why.")
@@ -38,11 +38,11 @@ var (
 
 // Causes returns the kinds of incident of a hammer with random faults, in the order of an answer.
 func Causes() []*plan.Kind {
-	return []*plan.Kind{PausedHolder, LateRequest, LostLease, LostLock, EarlyExpiry, TwoMasters, LateCommand, ClientBug, FalseClaim, Overrun, Stall, Unexplained}
+	return []*plan.Kind{PausedHolder, LateRequest, LostLease, LostLock, EarlyExpiry, SplitBrain, LateCommand, ClientBug, FalseClaim, Overrun, Stall, Unexplained}
 }
 
 // randomCause groups the overlaps of one cause that follow each other closely.
-func (c *counter) randomCause(p pair, hold facts.Interval, episodes periods) cause {
+func (c *analyser) randomCause(p pair, hold facts.Interval, episodes periods) cause {
 	why := cause{episode: slices.IndexFunc(episodes, func(e period) bool { return e.To >= p.rival.Got() })}
 	if _, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise); bothValid {
 		why.kind = c.whyTwoLeases(p)
@@ -53,7 +53,7 @@ func (c *counter) randomCause(p pair, hold facts.Interval, episodes periods) cau
 }
 
 // doubleGrant returns the checker's finding about a pair, or an empty one.
-func (c *counter) doubleGrant(p pair) checker.Finding {
+func (c *analyser) doubleGrant(p pair) checker.Finding {
 	for _, f := range c.Verdict.Findings {
 		if f.ID == checker.DoubleGrant && slices.Contains(f.Grants, p.first.ID()) && slices.Contains(f.Grants, p.rival.ID()) {
 			return f
@@ -62,7 +62,7 @@ func (c *counter) doubleGrant(p pair) checker.Finding {
 	return checker.Finding{}
 }
 
-func (c *counter) whyTwoLeases(p pair) *plan.Kind {
+func (c *analyser) whyTwoLeases(p pair) *plan.Kind {
 	f := c.doubleGrant(p)
 	from, to := min(p.first.Called(), p.rival.Called()), p.rival.Returned()
 	hasEnded := func(node string) bool { return c.r.LastOf([]string{history.EndsNode}, from, to, node) != nil }
@@ -73,8 +73,8 @@ func (c *counter) whyTwoLeases(p pair) *plan.Kind {
 		return ClientBug
 	case f.Cause == checker.CauseEarlyExpiry:
 		return EarlyExpiry
-	case c.hasTwoMasters(p) && !hasEnded(nodeOf(p.first)), f.Cause == checker.CauseSplit:
-		return TwoMasters
+	case c.hasSplitBrain(p) && !hasEnded(nodeOf(p.first)), f.Cause == checker.CauseSplit:
+		return SplitBrain
 	case f.Cause == checker.CauseStateLoss, c.r.LastOf(facts.StateLoss, from, to, "") != nil:
 		return LostLock
 	case c.r.ByClaims() && c.r.LastOf(facts.ClockFaults, from, to, "") != nil:
@@ -84,12 +84,12 @@ func (c *counter) whyTwoLeases(p pair) *plan.Kind {
 }
 
 // whyNoLease is for an overlap in which a worker had no valid lease.
-func (c *counter) whyNoLease(p pair, hold facts.Interval) *plan.Kind {
+func (c *analyser) whyNoLease(p pair, hold facts.Interval) *plan.Kind {
 	g := p.first
 	delayed := func(fits func(*facts.Fault) bool) bool {
 		return slices.ContainsFunc(c.r.Faults, func(f *facts.Fault) bool { return fits(f) && f.Acted(c.r, p.rival.Called(), hold.End) })
 	}
-	hasLongWork := c.MayOverrun && hold.EndT-hold.StartT > c.ttl()*9/10 && len(g.Extends) == 0
+	hasLongWork := c.mayOverrun && hold.EndT-hold.StartT > c.ttl()*9/10 && len(g.Extends) == 0
 	switch own := c.lateByItself(g, hold, p.rival.Got()).kind; {
 	case c.claimsFalsely(p.rival, p.rival.Got()), own == FalseClaim && !g.Held():
 		return FalseClaim
@@ -104,7 +104,7 @@ func (c *counter) whyNoLease(p pair, hold facts.Interval) *plan.Kind {
 }
 
 // randomStory tells what both workers did, and which faults were active.
-func (c *counter) randomStory(x *conflict) string {
+func (c *analyser) randomStory(x *conflict) string {
 	words := fmt.Sprintf("%s got the lock while %s still worked without a valid lease", x.rival.Host, x.first.Host)
 	if _, _, bothValid := facts.Overlap(x.first.Promise, x.rival.Promise); bothValid {
 		words = fmt.Sprintf("%s got the lock while the lease of %s was still valid", x.rival.Host, x.first.Host)
@@ -115,7 +115,7 @@ func (c *counter) randomStory(x *conflict) string {
 }
 
 // takenAt returns when the servers gave a grant. Its reply may have come much later.
-func (c *counter) takenAt(g *facts.Grant) time.Duration {
+func (c *analyser) takenAt(g *facts.Grant) time.Duration {
 	if g.Won == 0 {
 		return g.Got()
 	}
@@ -123,14 +123,14 @@ func (c *counter) takenAt(g *facts.Grant) time.Duration {
 }
 
 // faultsBetween returns the random faults that acted in a period, the latest first.
-func (c *counter) faultsBetween(from, to time.Duration) []*fault {
+func (c *analyser) faultsBetween(from, to time.Duration) []*fault {
 	all := slices.DeleteFunc(slices.Clone(c.faults), func(f *fault) bool { return !c.actedBetween(f, from, to) })
 	slices.SortStableFunc(all, func(a, b *fault) int { return cmp.Compare(c.band(b).To, c.band(a).To) })
 	return all
 }
 
 // activeWords returns ". Active faults: …" to append to a sentence, or "" if no fault was active.
-func (c *counter) activeWords(from, to time.Duration) string {
+func (c *analyser) activeWords(from, to time.Duration) string {
 	const most = 3
 	var nouns []string
 	for _, f := range c.faultsBetween(from, to) {
@@ -162,23 +162,4 @@ func nounOf(f *facts.Fault) string {
 		return k.Noun + " on " + plural.Count(len(f.Targets), "link")
 	}
 	return k.Noun
-}
-
-// Suspect is an incident or a mistake, with the faults that may have caused it.
-type Suspect struct {
-	Kind     string
-	From, To time.Duration
-	// Active counts the faults that acted meanwhile. Near has the tries of some of them, and of faults shortly before.
-	Active int
-	Near   []int
-}
-
-func (c *counter) addSuspect(n *Counts, kind string, from, to time.Duration) {
-	const mostNear = 6
-	x := Suspect{Kind: kind, From: from, To: to, Active: len(c.faultsBetween(from, to))}
-	near := c.faultsBetween(from-c.ttl(), to)
-	for _, f := range near[:min(mostNear, len(near))] {
-		x.Near = append(x.Near, f.try)
-	}
-	n.Suspects = append(n.Suspects, x)
 }

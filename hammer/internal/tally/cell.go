@@ -10,9 +10,9 @@ import (
 
 // This file sums up the tries of one kind of fault.
 
-// Trials stands for the tries of a row that had the same result.
-type Trials struct {
-	Trial
+// Tries stands for the tries of a row that had the same result.
+type Tries struct {
+	Try
 	N int `json:"n"`
 	// Longest is the longest time in which nobody worked, or in which a worker had no service. Outages has that time for
 	// each of the first tries. Unanswered is the longest time in which the servers gave a worker no proper answer.
@@ -29,24 +29,24 @@ type Trials struct {
 
 const mostOutages = 50
 
-// addTrials reports whether the counts now refer to the run of the new tries.
-func (c *Counts) addTrials(more Trials) (keep bool) {
-	i := slices.IndexFunc(c.Trials, func(old Trials) bool { return old.Trial == more.Trial })
+// addTries reports whether the counts now refer to the run of the new tries.
+func (c *Counts) addTries(more Tries) (keep bool) {
+	i := slices.IndexFunc(c.Tries, func(old Tries) bool { return old.Try == more.Try })
 	if i < 0 {
-		c.Trials = append(c.Trials, more)
+		c.Tries = append(c.Tries, more)
 		return true
 	}
-	c.Trials[i].add(more)
-	return c.Trials[i].Run == more.Run
+	c.Tries[i].add(more)
+	return c.Tries[i].Run == more.Run
 }
 
 // isWorse compares the number that a cell shows first.
-func (t *Trials) isWorse(other Trials) bool {
+func (t *Tries) isWorse(other Tries) bool {
 	return cmp.Or(cmp.Compare(t.Slower, other.Slower), t.WorkersDown-other.WorkersDown, cmp.Compare(t.Longest, other.Longest)) > 0
 }
 
 // WorstTries returns the entry that gives a cell its number. The cell must not be empty.
-func (c Cell) WorstTries() Trials {
+func (c Cell) WorstTries() Tries {
 	worst := c[0]
 	for _, t := range c {
 		if t.isWorse(worst) {
@@ -56,7 +56,7 @@ func (c Cell) WorstTries() Trials {
 	return worst
 }
 
-func (t *Trials) add(more Trials) {
+func (t *Tries) add(more Tries) {
 	if more.Outcome != Broke && more.isWorse(*t) { // an incident is the evidence of a try that broke
 		t.Run = more.Run
 	}
@@ -71,23 +71,23 @@ func (t *Trials) add(more Trials) {
 }
 
 // Cell is a set of tries.
-type Cell []Trials
+type Cell []Tries
 
 // Where returns the tries that fit.
-func (c Cell) Where(fits func(Trial) bool) Cell {
-	return slices.DeleteFunc(slices.Clone(c), func(t Trials) bool { return !fits(t.Trial) })
+func (c Cell) Where(fits func(Try) bool) Cell {
+	return slices.DeleteFunc(slices.Clone(c), func(t Tries) bool { return !fits(t.Try) })
 }
 
 // With returns the tries with an outcome.
-func (c Cell) With(o Outcome) Cell { return c.Where(func(t Trial) bool { return t.Outcome == o }) }
+func (c Cell) With(o Outcome) Cell { return c.Where(func(t Try) bool { return t.Outcome == o }) }
 
 // WithWork returns the tries in which the work had one of these outcomes, whether they broke or not.
 func (c Cell) WithWork(any ...Outcome) Cell {
-	return c.Where(func(t Trial) bool { return slices.Contains(any, t.Work) })
+	return c.Where(func(t Try) bool { return slices.Contains(any, t.Work) })
 }
 
 // Sum returns the count of the tries, and the highest of each of their numbers.
-func (c Cell) Sum() (sum Trials) {
+func (c Cell) Sum() (sum Tries) {
 	for _, t := range c {
 		sum.add(t)
 	}
@@ -111,25 +111,25 @@ func (c Cell) Worst() Outcome {
 
 // lacksEvidence reports whether the tries of a server's fault have not looked both for a second holder and at the work.
 func (c Cell) lacksEvidence() bool {
-	stretched := c.Where(func(t Trial) bool { return t.Hold == Stretched })
+	stretched := c.Where(func(t Try) bool { return t.Hold == Stretched })
 	if len(stretched) == 0 {
 		return false
 	}
-	cameTooLate := slices.ContainsFunc(stretched, func(t Trials) bool { return t.Reason == HoldEnded })
+	cameTooLate := slices.ContainsFunc(stretched, func(t Tries) bool { return t.Reason == HoldEnded })
 	return cameTooLate || stretched.With(Untested).N() == stretched.N() || c.WorstWork() == Untested
 }
 
 // Deciding returns the tries among which an outcome counts: those that look for a second holder, or else those that
 // show the work.
 func (c Cell) Deciding(o Outcome) Cell {
-	seeking := c.Where(func(t Trial) bool { return t.SeeksTwoHolders() && t.Reason != NotBare })
+	seeking := c.Where(func(t Try) bool { return t.SeeksTwoHolders() && t.Reason != NotBare })
 	switch {
 	case o == Broke && len(seeking.With(Broke)) > 0:
 		return seeking
 	case o == Broke || o == Stuck || o == Untested:
 		return c
 	}
-	return c.Where(func(t Trial) bool { return t.Hold != Stretched || t.Work != Untested })
+	return c.Where(func(t Try) bool { return t.Hold != Stretched || t.Work != Untested })
 }
 
 // WorstWork is like Worst for the work alone.
@@ -142,10 +142,10 @@ func (c Cell) WorstWork() Outcome {
 	return Untested
 }
 
-// Trials returns all tries of a lock.
-func (l *Lock) Trials() (all Cell) {
+// Tries returns all tries of a lock.
+func (l *Lock) Tries() (all Cell) {
 	for _, row := range l.Rows {
-		all = append(all, row.Trials...)
+		all = append(all, row.Tries...)
 	}
 	return all
 }
@@ -153,11 +153,11 @@ func (l *Lock) Trials() (all Cell) {
 // Cell returns the tries of a kind that describe the lock. A stuck fence hides what the lock did to the work, and has
 // its own place in the answer. So its tries count only if they broke, or if the lock has no other.
 func (l *Lock) Cell(k *plan.Kind) Cell {
-	all := l.Trials().Where(func(t Trial) bool { return t.Kind == k.Name })
-	if len(all.Where(func(t Trial) bool { return !t.StuckFence })) == 0 {
+	all := l.Tries().Where(func(t Try) bool { return t.Kind == k.Name })
+	if len(all.Where(func(t Try) bool { return !t.StuckFence })) == 0 {
 		return all
 	}
-	all = all.Where(func(t Trial) bool { return !t.StuckFence || t.Outcome == Broke })
+	all = all.Where(func(t Try) bool { return !t.StuckFence || t.Outcome == Broke })
 	for i, t := range all {
 		if t.StuckFence {
 			all[i].Work = Untested
@@ -168,16 +168,16 @@ func (l *Lock) Cell(k *plan.Kind) Cell {
 
 // StuckFences returns the tries after which the fence of a row refused each holder.
 func (c *Counts) StuckFences() Cell {
-	return Cell(c.Trials).Where(func(t Trial) bool { return t.StuckFence })
+	return Cell(c.Tries).Where(func(t Try) bool { return t.StuckFence })
 }
 
 // IsStuck reports whether the work of a row stood still after a repair, for any reason.
-func (c *Counts) IsStuck() bool { return c.Stuck != nil || len(Cell(c.Trials).WithWork(Stuck)) > 0 }
+func (c *Counts) IsStuck() bool { return c.Stuck != nil || len(Cell(c.Tries).WithWork(Stuck)) > 0 }
 
 // Untested returns the kinds of which no try gives evidence about a lock.
 func (r *Result) Untested(l *Lock) []*plan.Kind {
 	return slices.DeleteFunc(r.Kinds(), func(k *plan.Kind) bool {
-		return !r.HasTrials() || !l.Applies(k) || l.Cell(k).Worst() != Untested
+		return !r.HasTries() || !l.Applies(k) || l.Cell(k).Worst() != Untested
 	})
 }
 

@@ -11,9 +11,9 @@ import (
 )
 
 // countContention counts how the lock went from worker to worker.
-func (c *counter) countContention(n *Counts, absences []Absence) {
+func (c *analyser) countContention(n *Counts, absences []Absence) {
 	grants := c.lock.Grants
-	n.Tries = c.Verdict.Counts.Acquires
+	n.Acquires = c.Verdict.Counts.Acquires
 	for i, g := range grants {
 		if i > 0 && g.Host != grants[i-1].Host {
 			n.Handovers++
@@ -30,7 +30,6 @@ func (c *counter) countContention(n *Counts, absences []Absence) {
 			n.Won++
 			if c.hasBareMajority(c.r.ByGrant[o.ID]) {
 				n.Bare++
-				n.BareAt = append(n.BareAt, o.Ret.T)
 			}
 		case !taken.meets(o.Call.T, o.Ret.T):
 			n.Wasted++
@@ -39,7 +38,7 @@ func (c *counter) countContention(n *Counts, absences []Absence) {
 }
 
 // faultTimes also allow for a lease that a fault has left behind.
-func (c *counter) faultTimes(absences []Absence) periods {
+func (c *analyser) faultTimes(absences []Absence) periods {
 	var all []period
 	for _, a := range absences {
 		all = append(all, period{From: a.From, To: a.From + a.Length + c.ttl()})
@@ -54,7 +53,7 @@ func (c *counter) faultTimes(absences []Absence) periods {
 
 // cleanAfter returns when the servers had no more keys from before the end of a fault. Without their record, it allows
 // for a whole lease.
-func (c *counter) cleanAfter(end time.Duration) time.Duration {
+func (c *analyser) cleanAfter(end time.Duration) time.Duration {
 	if len(c.r.Tenures) == 0 {
 		return end + c.ttl()
 	}
@@ -83,7 +82,7 @@ func serversOf(g *facts.Grant) int {
 	return len(nodes)
 }
 
-func (c *counter) hasBareMajority(g *facts.Grant) bool {
+func (c *analyser) hasBareMajority(g *facts.Grant) bool {
 	return c.r.Quorum() > 1 && g != nil && serversOf(g) == c.r.Quorum()
 }
 
@@ -93,7 +92,7 @@ type period = outage.Period
 type periods []period
 
 // takenTimes returns when a worker may have had the lock: from the vote that gave it until its release has returned.
-func (c *counter) takenTimes() periods {
+func (c *analyser) takenTimes() periods {
 	var all []period
 	for _, g := range c.lock.Grants {
 		p := period{From: g.Call().T, To: c.workEnd()}
@@ -128,8 +127,18 @@ func (all periods) meets(from, to time.Duration) bool {
 	return i < len(all) && all[i].From <= to
 }
 
+// outside returns the time between from and to that no period covers.
+func (all periods) outside(from, to time.Duration) time.Duration {
+	rest := to - from
+	i, _ := slices.BinarySearchFunc(all, from, func(p period, t time.Duration) int { return cmp.Compare(p.To, t) })
+	for ; i < len(all) && all[i].From < to; i++ {
+		rest -= min(all[i].To, to) - max(all[i].From, from)
+	}
+	return rest
+}
+
 // IsThrottled reports whether the workers tried about as often as the size of a history allows.
 func (r *Result) IsThrottled(row *Row) bool {
 	allowed := float64(r.Settings.Workers) * row.Worked.Seconds() / r.Settings.Spacing.Seconds()
-	return float64(row.Tries) > 0.9*allowed && row.Worked > 0
+	return float64(row.Acquires) > 0.9*allowed && row.Worked > 0
 }

@@ -3,7 +3,9 @@ package tally
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/checker"
@@ -12,6 +14,8 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/history"
 	"lockchaos/internal/outage"
+	"lockchaos/locks"
+	"lockchaos/scenario"
 )
 
 // Run is one saved run.
@@ -22,23 +26,45 @@ type Run struct {
 	Round   int
 	// CutShort is set if the user has ended the run. It then promises no faults, and its lock is not stuck.
 	CutShort bool
+
+	// The other fields come from the scenario, see RunOf.
+
 	// HasOneServer is set if the lock has no other server than the one that a fault hits.
 	HasOneServer bool
-	// MayOverrun is set if the user has chosen work that outlasts the lease. Such a holder reads, but does not write.
-	MayOverrun bool
-	// MachineTime is set for a round of random faults. It is their time, summed over the machines.
-	MachineTime time.Duration
-	Redsync     Redsync
+	// mayOverrun is set if the user has chosen work that outlasts the lease. Such a holder reads, but does not write.
+	mayOverrun bool
+	isRandom   bool
+	// machineTime is the time of the faults, summed over the machines.
+	machineTime time.Duration
+	redsync     redsyncUse
 }
 
-// counter counts one run.
-type counter struct {
+// RandomAbout marks the scenario of a random round, which may have no fault.
+const RandomAbout = "workers hammer the resource under random faults"
+
+// RunOf takes all that a verdict needs from the two files that each saved run has. s may be nil.
+func RunOf(h *history.History, s *scenario.Scenario) Run {
+	if s == nil {
+		return Run{History: h}
+	}
+	servers, name := len(s.NodeNames()), path.Base(s.Name)
+	// 0.9.0 marks a shrunk round only by its name.
+	isNamedAfterCause := slices.ContainsFunc(Causes(), func(k *plan.Kind) bool { return k.Name == name }) ||
+		slices.ContainsFunc(checker.IDs(), func(id string) bool { return strings.HasPrefix(name, id) })
+	outlastsLease := func(work locks.Duration) bool { return work > s.Lock.TTL*9/10 } // a client keeps a margin
+	return Run{
+		History: h, HasOneServer: servers == 1, mayOverrun: slices.ContainsFunc(s.Workload.Work, outlastsLease), redsync: redsyncUseOf(s.Lock),
+		isRandom: s.About == RandomAbout || isNamedAfterCause, machineTime: s.Workload.For.D() * time.Duration(s.Hosts+servers),
+	}
+}
+
+// analyser counts one run.
+type analyser struct {
 	Run
 	r      *facts.Run
 	lock   *facts.Lock
 	faults []*fault
 
-	isRandom bool
 	// hasFalseClaims is set if the checker has caught the client at a claim that the servers do not back.
 	hasFalseClaims bool
 
@@ -51,18 +77,18 @@ type counter struct {
 	ending         ending
 }
 
-func newCounter(run Run) (*counter, error) {
+func newAnalyser(run Run) (*analyser, error) {
 	r, err := facts.New(run.History)
 	if err != nil {
 		return nil, err
 	}
-	c := &counter{Run: run, r: r, lock: &facts.Lock{Resource: &facts.Resource{Rules: &r.Rules}}, faults: faultsOf(r)}
+	c := &analyser{Run: run, r: r, lock: &facts.Lock{Resource: &facts.Resource{Rules: &r.Rules}}, faults: faultsOf(r)}
 	if len(r.Locks) > 0 {
 		c.lock = r.Locks[0]
 	}
-	c.isRandom = run.MachineTime > 0 || len(c.faults) > 0 && c.faults[0].kind == plan.Random
-	if c.Verdict == nil || c.isRandom {
-		if c.Verdict, err = checker.JudgeRun(r, checker.Options{DemandMonotonic: c.isRandom}); err != nil {
+	c.isRandom = c.isRandom || len(c.faults) > 0 && c.faults[0].kind == plan.Random
+	if c.Verdict == nil {
+		if c.Verdict, err = checker.JudgeRun(r, checker.Options{}); err != nil {
 			return nil, err
 		}
 	}
@@ -73,7 +99,7 @@ func newCounter(run Run) (*counter, error) {
 	for _, g := range c.lock.Grants {
 		c.lastGrant[g.Host] = g
 	}
-	c.meter, c.silent = outage.New(r, c.lock, run.MayOverrun), map[int64]bool{}
+	c.meter, c.silent = outage.New(r, c.lock, run.mayOverrun), map[int64]bool{}
 	for i, e := range run.History.Events {
 		switch e.Code {
 		case history.CodeStuckFence:
@@ -94,16 +120,16 @@ func newCounter(run Run) (*counter, error) {
 	return c, nil
 }
 
-func (c *counter) ttl() time.Duration { return c.History.Header.TTL }
+func (c *analyser) ttl() time.Duration { return c.History.Header.TTL }
 
 // Count counts one run. A run that the machine disturbed counts like any other: its stalls are further pauses, and
 // the ledger of the resource is true however late it was written.
 func Count(run Run) (*Counts, error) {
-	c, err := newCounter(run)
+	c, err := newAnalyser(run)
 	if err != nil {
 		return nil, err
 	}
-	if node := c.deadServer(); node != "" && !c.isStaging() {
+	if node := c.deadServer(); node != "" && !c.isOnUsersServer() {
 		return &Counts{Error: c.problem(fmt.Sprintf("the server %s went away, and no fault of chaos did that", node))}, nil
 	}
 	work, err := oracle.ConsultOn(c.r, oracle.PropertyWork, oracle.Limits{})
@@ -117,6 +143,9 @@ func Count(run Run) (*Counts, error) {
 	}
 	n.makeMaps()
 	n.WrongWrites = len(n.Plot.Wrong)
+	if n.Holders == oracle.AnswerUnknown {
+		n.Unchecked = 1
+	}
 	if v.Disturbed != "" {
 		n.Disturbed = 1
 	}
@@ -130,7 +159,7 @@ func Count(run Run) (*Counts, error) {
 	if c.isRandom {
 		c.countRandom(n)
 	} else {
-		c.countTrials(n)
+		c.countTries(n)
 		c.confirmLongLease(n)
 	}
 	c.measureTimes(n)
@@ -141,12 +170,12 @@ func Count(run Run) (*Counts, error) {
 	}
 	n.Gap = cmp.Or(n.Gap, c.problem(c.gap(n)))
 	if n.Gap != nil && c.isRandom {
-		n.Random.Spoilt = 1
+		n.Random.Inconclusive = 1
 	}
 	return n, nil
 }
 
-func (c *counter) countStagedFaults(n *Counts) {
+func (c *analyser) countStagedFaults(n *Counts) {
 	c.moveBareMajorities()
 	for _, f := range c.faults {
 		if f.tookEffect() && f.seeksTwoHolders() {
@@ -159,22 +188,22 @@ func (c *counter) countStagedFaults(n *Counts) {
 }
 
 // countAbsences follows each worker through a failover behind one address.
-func (c *counter) countAbsences(n *Counts) []Absence {
-	if c.move() == nil && !c.isStaging() {
+func (c *analyser) countAbsences(n *Counts) []Absence {
+	if c.move() == nil && !c.isOnUsersServer() {
 		return nil
 	}
 	absences := c.away
 	c.countService(n, absences)
-	if n.Service != nil || c.isStaging() && len(c.lock.Grants) > 0 {
+	if n.Service != nil || c.isOnUsersServer() && len(c.lock.Grants) > 0 {
 		n.Stranded = c.strandedIn(absences)
 	}
-	if c.isStaging() {
+	if c.isOnUsersServer() {
 		n.Journal = c.journal(absences)
 	}
 	return absences
 }
 
-func (c *counter) porcupineOn(property string) string {
+func (c *analyser) porcupineOn(property string) string {
 	for _, o := range c.Verdict.Oracles {
 		if o.Property == property {
 			return o.Porcupine
@@ -183,14 +212,14 @@ func (c *counter) porcupineOn(property string) string {
 	return oracle.AnswerUnknown
 }
 
-func (c *counter) problem(words string) *Problem {
+func (c *analyser) problem(words string) *Problem {
 	if words == "" {
 		return nil
 	}
 	return &Problem{words, c.Dir}
 }
 
-func (c *counter) countFindings(n *Counts) {
+func (c *analyser) countFindings(n *Counts) {
 	for _, f := range c.Verdict.Findings {
 		switch {
 		case checker.Damage(f.ID):
@@ -209,7 +238,7 @@ func (c *counter) countFindings(n *Counts) {
 
 // measureTimes finds how long the workers worked. Without faults, it also finds the longest outage since all of them
 // were ready.
-func (c *counter) measureTimes(n *Counts) {
+func (c *analyser) measureTimes(n *Counts) {
 	if len(c.lock.Grants) == 0 {
 		return
 	}
@@ -223,7 +252,7 @@ func (c *counter) measureTimes(n *Counts) {
 }
 
 // ready returns the time by which the first grant and the first reply to each worker had come.
-func (c *counter) ready() time.Duration {
+func (c *analyser) ready() time.Duration {
 	ready, answered := c.lock.Grants[0].Got(), map[string]bool{}
 	for _, o := range c.lock.Acquires {
 		if o.Ret != nil && !answered[o.Call.Host] {
@@ -235,7 +264,7 @@ func (c *counter) ready() time.Duration {
 }
 
 // workEnd returns the time of the last call of a worker.
-func (c *counter) workEnd() time.Duration {
+func (c *analyser) workEnd() time.Duration {
 	if len(c.r.Ops) == 0 {
 		return 0
 	}

@@ -28,7 +28,7 @@ func (row *Row) Failure() (*Problem, int) {
 	case row.HasGap():
 		return row.gap(), results.ExitInconclusive
 	case row.Stuck != nil:
-		return &Problem{"the lock stayed stuck: " + row.Stuck.Words, row.Stuck.Run}, results.ExitAvailability
+		return &Problem{row.Stuck.Words, row.Stuck.Run}, results.ExitAvailability
 	case row.Runs == 0:
 		return &Problem{Words: "no run has ended"}, results.ExitInconclusive
 	}
@@ -76,6 +76,12 @@ func (r *Result) Describe() *results.Result {
 			d.EndsWith(results.ExitInconclusive)
 		}
 	}
+	for _, skip := range r.Skipped {
+		if skip.IsNamed {
+			d.Checks = append(d.Checks, results.Check{Name: skip.Kind + " is tested", Status: results.Unanswered, Words: skip.Why})
+			d.EndsWith(results.ExitInconclusive)
+		}
+	}
 	d.Subject = strings.Join(d.Locks, ", ")
 	if r.IsRandom() {
 		d.Subject += " (random faults)"
@@ -83,13 +89,13 @@ func (r *Result) Describe() *results.Result {
 	if !r.Settings.IsCounter() {
 		d.Subject += " (" + r.Settings.Workload + ")"
 	}
-	if d.Count(results.Unanswered) > 0 && r.HasTrials() && r.Rounds > 0 {
+	if d.Count(results.Unanswered) > 0 && r.HasTries() && r.Rounds > 0 {
 		sentences = append(sentences, "Some tests are inconclusive.")
 	}
 	sentences = append(sentences, r.Sums())
 	hasWrongWrites := slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.WrongWrites > 0 })
 	hasMistake := slices.ContainsFunc(r.Locks(), func(l *Lock) bool { return len(l.Mistakes()) > 0 })
-	hasPassed := r.HasTrials() && r.Unfinished == "" && d.ExitCode == results.ExitExpected
+	hasPassed := r.HasTries() && r.Unfinished == "" && d.ExitCode == results.ExitExpected
 	if hasPassed && hasWrongWrites && !hasMistake && r.Staging == nil {
 		sentences = append(sentences, "The test passes, because faults cause wrong writes even with a correct lock.")
 	}
@@ -154,13 +160,13 @@ func (r *Result) checkOf(row *Row) (results.Check, int) {
 // workChecksOf asks for each guard, and for each kind of fault, whether the work went on. A Known check fails only
 // beside an earlier result in which it passed.
 func (r *Result) workChecksOf(l *Lock) (all []results.Check) {
-	if !r.HasTrials() || r.IsRandom() { // there, chance decides whether a fence gets stuck
+	if !r.HasTries() || r.IsRandom() { // there, chance decides whether a fence gets stuck
 		return nil
 	}
 	for _, row := range l.Rows {
 		check := results.Check{Name: l.Series + ", guard " + row.Guard + ": keeps working", Status: results.Passed, Words: "it was never stuck"}
 		check.Method = r.Method
-		if stuck := Cell(row.Trials).WithWork(Stuck); len(stuck) > 0 {
+		if stuck := Cell(row.Tries).WithWork(Stuck); len(stuck) > 0 {
 			check.Status, check.Run, check.Words = results.Known, stuck[0].Run, "it was stuck after "+One(KindNamed(stuck[0].Kind).Noun)
 			check.Disturbed = row.Disturbed > 0 && len(row.StuckFences()) == 0
 		}
@@ -203,7 +209,7 @@ func (l *Lock) wasBusy() bool {
 // cellsOf has what each staged fault did to the work. The rates say whether it broke the lock.
 func (r *Result) cellsOf(l *Lock) (all []results.Check) {
 	for _, k := range r.Kinds() {
-		if r.HasTrials() && l.Applies(k) {
+		if r.HasTries() && l.Applies(k) {
 			all = append(all, results.Check{Name: l.Series + ": " + k.Name + ", work", Words: string(l.Cell(k).WorstWork()), Method: r.Method})
 		}
 	}
@@ -319,7 +325,7 @@ func (r *Result) ratesOf(l *Lock) (all []results.Rate) {
 		if l.Rate(k).Of == 0 {
 			continue
 		}
-		counted := l.CalmRate(k) // otherwise a calm night would look worse than a busy one
+		counted := l.UndisturbedRate(k) // otherwise a calm night would look worse than a busy one
 		rate := results.Rate{Name: l.Series + ": " + k.Name, Broken: counted.N, Faults: counted.Of, Method: r.Method, Incident: k.Name}
 		if x := l.Example(k.Name); x != nil {
 			rate.Run = x.Run

@@ -28,7 +28,7 @@ type Exhibit struct {
 	Faults []string
 	Bands  []Band
 	// Try has the numbers of a try without two holders, or is nil.
-	Try *Trials
+	Try *Tries
 	// Calls and Property are those of oracle.Clash.
 	Calls    []oracle.HolderCall
 	Property string
@@ -36,7 +36,7 @@ type Exhibit struct {
 
 // Record is a saved run with its incidents.
 type Record struct {
-	*counter
+	*analyser
 	incidents []*conflict
 	method    int // of its result
 }
@@ -54,11 +54,16 @@ func (r *Result) Open(dir, run string, l *Lock) *Record {
 	if err != nil {
 		return nil
 	}
-	x := Run{History: h, Verdict: saved.Verdict, Dir: run, HasOneServer: l.Machines == 1, MayOverrun: r.Settings.MostWork > h.Header.TTL*9/10}
-	if r.IsRandom() {
-		x.MachineTime = r.Settings.RoundLength
+	s, err := scenario.Load(filepath.Join(saved.Dir, results.ScenarioFile))
+	if err != nil {
+		return nil
 	}
-	c, err := newCounter(x)
+	x := RunOf(h, s)
+	x.Dir = run
+	if r.Method == Method || !r.IsRandom() { // 0.9.0 judged a random round again
+		x.Verdict = saved.Verdict
+	}
+	c, err := newAnalyser(x)
 	if err != nil {
 		return nil
 	}
@@ -121,7 +126,7 @@ func (r *Record) addRandomFaults(e *Exhibit, p period) {
 }
 
 // Try returns the worst try with a result, or nil. r may be nil.
-func (r *Record) Try(like Trial) (e *Exhibit) {
+func (r *Record) Try(like Try) (e *Exhibit) {
 	if r == nil {
 		return nil
 	}
@@ -129,8 +134,8 @@ func (r *Record) Try(like Trial) (e *Exhibit) {
 		return r.stuckFence()
 	}
 	for f, end := range r.tries {
-		t, standstill := r.trial(f, end)
-		fits := t.Trial == like || r.method < 3 && t.Kind == like.Kind && t.Outcome == like.Outcome
+		t, standstill := r.try(f, end)
+		fits := t.Try == like || r.method < 3 && t.Kind == like.Kind && t.Outcome == like.Outcome
 		if fits && (e == nil || t.isWorse(*e.Try)) {
 			e = r.exhibitOf(f, t, standstill)
 		}
@@ -150,7 +155,7 @@ func (r *Record) stuckFence() *Exhibit {
 	return e
 }
 
-func (r *Record) exhibitOf(f *fault, t Trials, standstill period) *Exhibit {
+func (r *Record) exhibitOf(f *fault, t Tries, standstill period) *Exhibit {
 	e := &Exhibit{Run: r.Dir, Faults: r.proofs(f), Try: &t}
 	if f.strike().Start == nil {
 		return e
@@ -180,7 +185,7 @@ func (r *Record) storyOfTry(f *fault, holder *facts.Grant) string {
 }
 
 // proofs has a sentence for the start and the end of each part of a fault, with what we then observed.
-func (c *counter) proofs(f *fault) (all []string) {
+func (c *analyser) proofs(f *fault) (all []string) {
 	for _, p := range f.parts {
 		for _, e := range p.Steps {
 			at := duration.Exact(e.T.Round(time.Millisecond))
@@ -201,7 +206,7 @@ func (c *counter) proofs(f *fault) (all []string) {
 }
 
 // making says what a part of a fault does, and to whom.
-func (c *counter) making(p *facts.Fault) string {
+func (c *analyser) making(p *facts.Fault) string {
 	const mostTargets = 8
 	k, _ := faults.Find(p.Name) // a later release may have saved one that this one lacks
 	does, _, _ := strings.Cut(k.About, " (")

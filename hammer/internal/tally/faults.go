@@ -50,12 +50,12 @@ func (f *fault) hold() Hold {
 }
 
 func (f *fault) seeksTwoHolders() bool {
-	return Trial{Kind: f.kind.Name, Hold: f.hold()}.SeeksTwoHolders()
+	return Try{Kind: f.kind.Name, Hold: f.hold()}.SeeksTwoHolders()
 }
 
 // moveBareMajorities keeps a row true whose holder should have had all servers. A try that broke with fewer counts in
 // the row of a bare majority. One that held with fewer would also have held with all.
-func (c *counter) moveBareMajorities() {
+func (c *analyser) moveBareMajorities() {
 	if c.r.Quorum() == 1 {
 		return
 	}
@@ -110,7 +110,7 @@ func (f *fault) acted(r *facts.Run, from, to int64) bool {
 }
 
 // actedBetween is like acted for two times.
-func (c *counter) actedBetween(f *fault, from, to time.Duration) bool {
+func (c *analyser) actedBetween(f *fault, from, to time.Duration) bool {
 	return f.start() != nil && f.start().T <= to && c.r.TimeOf(f.until(c.r)) >= from
 }
 
@@ -155,7 +155,7 @@ func (f *fault) struck(g *facts.Grant) bool {
 
 // isHindered reports whether this machine took a third of the lease from the rivals of a struck holder: a server
 // needed that long to restart, or a process waited that long. It does not look at the result.
-func (c *counter) isHindered(f *fault) bool {
+func (c *analyser) isHindered(f *fault) bool {
 	if f.kind.OfHolder || !f.tookEffect() {
 		return false
 	}
@@ -168,7 +168,7 @@ func (c *counter) isHindered(f *fault) bool {
 }
 
 // activeFault returns the latest fault that was active at some time in [from, to], or nil.
-func (c *counter) activeFault(from, to int64) *fault {
+func (c *analyser) activeFault(from, to int64) *fault {
 	for _, f := range slices.Backward(c.faults) {
 		if f.acted(c.r, from, to) {
 			return f
@@ -178,7 +178,7 @@ func (c *counter) activeFault(from, to int64) *fault {
 }
 
 // deadServer returns a server whose record ends without any fault, or "".
-func (c *counter) deadServer() string {
+func (c *analyser) deadServer() string {
 	blind := map[string]*history.Event{}
 	for i := range c.History.Events {
 		e := &c.History.Events[i]
@@ -202,7 +202,7 @@ func (c *counter) deadServer() string {
 }
 
 // isEndedAt reports whether a fault had ended a server at a position.
-func (c *counter) isEndedAt(node string, p int64) bool {
+func (c *analyser) isEndedAt(node string, p int64) bool {
 	return slices.ContainsFunc(c.r.Faults, func(f *facts.Fault) bool {
 		return f.Does(history.EndsNode) && slices.Contains(f.Targets, node) && f.Acted(c.r, p, p)
 	})

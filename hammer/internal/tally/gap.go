@@ -12,6 +12,7 @@ import (
 	"lockchaos/checker/oracle"
 	"lockchaos/history"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/outage"
 	"lockchaos/internal/plural"
 	"lockchaos/report/clean"
 )
@@ -19,7 +20,7 @@ import (
 // This file says how a run ended, and why it proves less than it should.
 
 // givenUp returns the step at which the runner gave up the run, or nil.
-func (c *counter) givenUp() *history.Event {
+func (c *analyser) givenUp() *history.Event {
 	if i := slices.IndexFunc(c.r.Faults, func(f *facts.Fault) bool { return f.ID == history.Deadline }); i >= 0 {
 		return c.r.Faults[i].Steps[0]
 	}
@@ -27,7 +28,7 @@ func (c *counter) givenUp() *history.Event {
 }
 
 // shortage returns the first event by which the harness says that the run proves nothing, or nil.
-func (c *counter) shortage() *history.Event {
+func (c *analyser) shortage() *history.Event {
 	if i := slices.IndexFunc(c.History.Events, func(e history.Event) bool { return e.Kind == history.Shortage }); i >= 0 {
 		return &c.History.Events[i]
 	}
@@ -35,7 +36,7 @@ func (c *counter) shortage() *history.Event {
 }
 
 // end returns the time at which the workers had stopped.
-func (c *counter) end() time.Duration {
+func (c *analyser) end() time.Duration {
 	if e := c.givenUp(); e != nil {
 		return e.T
 	}
@@ -46,7 +47,7 @@ func (c *counter) end() time.Duration {
 // outage. The runner gives up a run after twelve leases.
 const stuckLeases = 9
 
-// ending describes a run that the runner has given up. It is empty for any other run.
+// ending is empty if each worker got the lock until the end.
 type ending struct {
 	isStuck bool
 	// waiting has the workers that had been without the lock for long, and still asked for it.
@@ -55,9 +56,12 @@ type ending struct {
 	doubt string
 }
 
-func (c *counter) findEnding() (x ending) {
-	if c.givenUp() == nil || c.CutShort || len(c.meter.Jobs) == 0 || c.outlastsEachLease() { // a lock that never worked is not set up
+func (c *analyser) findEnding() (x ending) {
+	if c.CutShort || len(c.meter.Jobs) == 0 || c.outlastsEachLease() { // a lock that never worked is not set up
 		return x
+	}
+	if c.givenUp() == nil {
+		return c.findStarvation()
 	}
 	if e := c.shortage(); e != nil {
 		return ending{doubt: e.Text}
@@ -79,14 +83,52 @@ func (c *counter) findEnding() (x ending) {
 		}
 	}
 	x.isStuck = !hasFinished && c.lastWork() < quiet
-	if stalled := c.stalled(quiet, end); stalled > (end-quiet)/10 {
+	switch stalled := c.stalled(quiet, end); {
+	case stalled <= (end-quiet)/10:
+		return x
+	case c.hasStuckFence(c.lastWork(), end): // the resource has proven that, however busy the machine was
+		return ending{}
+	default:
 		return ending{doubt: fmt.Sprintf("the workers made no progress, but the busy machine kept a process waiting for %s", duration.Seconds(stalled))}
+	}
+}
+
+// findStarvation is for a run without faults, which waits for nobody at its end. An unfair lock may keep a worker waiting
+// for long. So only the time counts in which the lock was free, and it must be far longer than in any wait that ended.
+func (c *analyser) findStarvation() (x ending) {
+	if len(c.faults) > 0 || c.isOnUsersServer() {
+		return x
+	}
+	const suspicious, certain = 4, 10
+	taken, end := c.takenTimes(), c.workEnd()
+	since, longest := map[string]time.Duration{}, outage.Prompt/2
+	for _, o := range c.lock.Acquires {
+		worker := o.Call.Host
+		if _, isWaiting := since[worker]; !isWaiting {
+			since[worker] = o.Call.T
+		}
+		if o.Result() == history.OK {
+			longest = max(longest, taken.outside(since[worker], o.Ret.T))
+			delete(since, worker)
+		}
+	}
+	var unlucky []string
+	for _, worker := range slices.SortedFunc(maps.Keys(since), byNumber) {
+		free := taken.outside(since[worker], end) - c.stalled(since[worker], end)
+		if free > certain*longest {
+			x.waiting = append(x.waiting, worker)
+		} else if free > suspicious*longest {
+			unlucky = append(unlucky, worker)
+		}
+	}
+	if x.waiting == nil && unlucky != nil {
+		x.doubt = c.starvedWords(unlucky, NumberedTry{}) + ". That may be chance: use a longer --for"
 	}
 	return x
 }
 
 // judgeEnding finds the one problem that explains a run without a regular end.
-func (c *counter) judgeEnding(n *Counts) {
+func (c *analyser) judgeEnding(n *Counts) {
 	starved := slices.DeleteFunc(slices.Clone(c.ending.waiting), func(worker string) bool { return c.lastGrant[worker] != nil })
 	switch {
 	case c.ending.doubt != "":
@@ -98,21 +140,39 @@ func (c *counter) judgeEnding(n *Counts) {
 	case len(starved) > 0:
 		n.Gap = c.problem(plural.List(starved, "and") + " never got the lock, so the holders had too few rivals")
 	case len(c.ending.waiting) > 0:
-		n.Stuck = c.problem(plural.List(c.ending.waiting, "and") + " never got the lock again" + c.afterTry(n.LastTry))
+		n.Stuck = c.problem(c.starvedWords(c.ending.waiting, n.LastTry))
 	case c.givenUp() != nil && n.Added > 0 && !c.CutShort && !n.LastTry.StuckFence:
 		n.Gap = c.problem("the run was given up: " + c.givenUp().Fault.Proof)
 	}
 }
 
-func (c *counter) stuckWords(last Try) string {
-	return fmt.Sprintf("nobody could work%s. We waited %.0f s%s", c.afterTry(last), (c.end() - c.lastWork()).Seconds(), c.onLastError())
+func (c *analyser) stuckWords(last NumberedTry) string {
+	return fmt.Sprintf("the lock stayed stuck: nobody could work%s. The last job ended at %s, and we waited %.0f s%s",
+		c.afterTry(last, c.lastWork()), duration.Seconds(c.lastWork()), (c.end() - c.lastWork()).Seconds(), c.onLastError()+c.onSentinels())
+}
+
+func (c *analyser) starvedWords(workers []string, last NumberedTry) string {
+	const most = 5
+	var grants []string
+	latest := time.Duration(0)
+	for _, worker := range workers {
+		if g := c.lastGrant[worker]; g != nil {
+			grants, latest = append(grants, worker+" at "+duration.Seconds(g.Got())), max(latest, g.Got())
+		}
+	}
+	if grants == nil {
+		return plural.List(workers, "and") + " never got the lock"
+	}
+	return fmt.Sprintf("%s never got the lock again%s. The run lasted %s. Last grants: %s%s", plural.List(workers, "and"), c.afterTry(last, latest),
+		duration.Seconds(c.end()), strings.Join(grants[:min(most, len(grants))], ", "), c.onLastError(workers...)+c.onSentinels())
 }
 
 // onLastError returns sentences that follow another one, without the last full stop. It returns "" unless the last
-// answer to an acquire was an error.
-func (c *counter) onLastError() string {
+// answer to an acquire was an error. With workers, only their acquires count.
+func (c *analyser) onLastError(workers ...string) string {
 	for _, o := range slices.Backward(c.lock.Acquires) {
 		switch {
+		case workers != nil && !slices.Contains(workers, o.Call.Host):
 		case o.Ret == nil, o.Ret.Code == history.CodeNoAnswer: // that error is ours
 		case o.Result() == history.OK || o.Result() == history.Refused || o.Ret.Text == "":
 			return ""
@@ -125,28 +185,60 @@ func (c *counter) onLastError() string {
 	return ""
 }
 
+// onSentinels returns a further sentence if the Sentinels have last announced different masters.
+func (c *analyser) onSentinels() string {
+	masterOf := map[string]string{}
+	for _, e := range c.History.Events {
+		if e.Kind == history.Master && e.Text != e.Node { // a standby announces itself
+			masterOf[e.Text] = e.Node
+		}
+	}
+	if masters := slices.Compact(slices.Sorted(maps.Values(masterOf))); len(masters) > 1 {
+		return ". The Sentinels disagree about the master (" + plural.List(masters, "or") + "), which is no fault of the client: see docs/limits.md"
+	}
+	return ""
+}
+
 const longestError = 160
 
 // isReadOnly matches the reply of a replica to a write, in the words of any client.
 func isReadOnly(text string) bool { return strings.Contains(strings.ToLower(text), "readonly") }
 
-func (c *counter) afterTry(last Try) string {
-	if c.isRandom {
-		return " after all random faults had ended"
-	}
-	if last.Kind == "" {
+// afterTry names the last fault, unless the last success was so much earlier that this fault is not the cause.
+func (c *analyser) afterTry(last NumberedTry, success time.Duration) string {
+	struck := slices.DeleteFunc(slices.Clone(c.faults), func(f *fault) bool { return f.start() == nil })
+	isLater := func(f *fault) bool { return f.start().T > success+c.ttl()+outage.Prompt }
+	switch {
+	case len(struck) == 0 || isLater(struck[0]):
 		return ", although no fault had struck"
+	case c.isRandom:
+		return " after all random faults had ended"
+	case last.Kind == "" || isLater(struck[len(struck)-1]):
+		return ""
 	}
 	return " after " + One(KindNamed(last.Kind).Noun)
 }
 
 // outlastsEachLease reports whether holders have read, and each then found after its work that its lease had ended.
-func (c *counter) outlastsEachLease() bool {
-	return c.MayOverrun && len(c.meter.Jobs) > 0 && len(c.lock.Resource.Writes) == 0
+func (c *analyser) outlastsEachLease() bool {
+	return c.mayOverrun && len(c.meter.Jobs) > 0 && len(c.lock.Resource.Writes) == 0
+}
+
+// OnTooFewServers explains a lock with votes that nobody got, because its requests reached no majority of the servers.
+func OnTooFewServers(r *facts.Run) string {
+	servers := map[string]bool{}
+	for _, t := range r.Tenures {
+		servers[t.Node] = true
+	}
+	if len(servers) == 0 || len(servers) >= r.Quorum() {
+		return ""
+	}
+	return fmt.Sprintf(". Only %s ever had its key, and it needs %d servers. Check that each of its clients has another address",
+		plural.List(slices.Sorted(maps.Keys(servers)), "and"), r.Quorum())
 }
 
 // gap says why a run proves less than it should, or returns "".
-func (c *counter) gap(n *Counts) string {
+func (c *analyser) gap(n *Counts) string {
 	if e := c.shortage(); e != nil {
 		return e.Text
 	}
@@ -159,7 +251,7 @@ func (c *counter) gap(n *Counts) string {
 		return fmt.Sprintf("no worker wrote, because --work outlasted each lease of %s. Use a shorter --work, a longer --ttl, or a lock that renews its lease, "+
 			"such as single:watchdog=true", duration.Exact(c.ttl()))
 	case n.Added == 0:
-		return "the resource accepted no write: " + slices.Concat(c.Verdict.Reasons, []string{"nobody wrote"})[0]
+		return "the resource accepted no write: " + slices.Concat(c.Verdict.Reasons, []string{"nobody wrote"})[0] + OnTooFewServers(c.r) + c.onLastError()
 	case x.Final == nil || len(x.Accepted) == 0:
 		return "the log of the resource is missing"
 	case x.Final.Value != x.Accepted[len(x.Accepted)-1].Event.Value && !x.Expires:
@@ -168,7 +260,7 @@ func (c *counter) gap(n *Counts) string {
 		return "no server ever showed the lock"
 	case c.worksWithoutServer():
 		return "workers got the lock while its only server was away, so the lock is not on that server"
-	case !c.isStaging() && c.move() == nil && c.hasSlowRivals():
+	case !c.isOnUsersServer() && c.move() == nil && c.hasSlowRivals():
 		return fmt.Sprintf("the free lock usually waited %s for a rival, so no rival asked in time", duration.Seconds(c.usualHandover()))
 	}
 	for _, f := range c.faults {

@@ -14,7 +14,7 @@ func TestAStuckLockHasTheLastErrorOfItsClient(t *testing.T) {
 		"1-2 w1 acquire failed error=a\n3-4 w2 acquire unknown error=b code=" + history.CodeNoAnswer: `. The last error of the client was "a"`,
 		"system=sentinel\n10-11 w1 acquire failed error=ReadOnlyError":                               `. The client of w1 stayed on the old master. Its last error was "ReadOnlyError"`,
 	} {
-		c, err := newCounter(Run{History: notation.Parse(t, "== stuck\nwarmup\n"+lines)[0].H})
+		c, err := newAnalyser(Run{History: notation.Parse(t, "== stuck\nwarmup\n"+lines)[0].H})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -39,7 +39,7 @@ ttl=1000
 20000 fault deadline deadline error
 `
 	for lines, isStuck := range map[string]bool{"": true, "19999 shortage servers\n": false} {
-		c, err := newCounter(Run{History: notation.Parse(t, given+lines)[0].H})
+		c, err := newAnalyser(Run{History: notation.Parse(t, given+lines)[0].H})
 		if err != nil {
 			t.Fatal(err)
 		}

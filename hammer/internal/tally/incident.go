@@ -97,7 +97,7 @@ type part struct {
 }
 
 // incidents returns all of the run in their order, and marks each fault that broke the lock.
-func (c *counter) incidents() []*conflict {
+func (c *analyser) incidents() []*conflict {
 	all, byGrant := c.conflicts()
 	all = c.addWrongWrites(all, byGrant)
 	slices.SortStableFunc(all, func(a, b *conflict) int { return cmp.Compare(a.from, b.from) })
@@ -110,7 +110,7 @@ func (c *counter) incidents() []*conflict {
 }
 
 // countIncidents sums up the incidents of each kind, and tells those that a row may keep.
-func (c *counter) countIncidents(n *Counts) {
+func (c *analyser) countIncidents(n *Counts) {
 	for _, x := range c.incidents() {
 		kind := x.kind.Name
 		n.Incidents[kind] = Harm{n.Incidents[kind].N + 1, n.Incidents[kind].Lost + x.lost}
@@ -130,9 +130,6 @@ func (c *counter) countIncidents(n *Counts) {
 		if n.Journal != nil && x.rival != nil {
 			n.Journal.Overlaps = keep(n.Journal, n.Journal.Overlaps, x.overlap())
 		}
-		if c.isRandom && x.rival != nil {
-			c.addSuspect(n, kind, x.first.Got(), max(x.rival.Got(), c.holds[x.first.Index].EndT))
-		}
 		incident := Incident{Kind: kind, Round: c.Round, Run: c.Dir, At: x.from, Until: x.to, Rivals: len(x.rivals), Lost: x.lost}
 		if n.wants(incident) {
 			incident.Story, incident.Timeline = c.story(x), c.timeline(x, c.holds)
@@ -143,7 +140,7 @@ func (c *counter) countIncidents(n *Counts) {
 
 // findHolds returns for each grant of the run how long it had the lock: until its valid lease or its work ended,
 // whichever was later.
-func (c *counter) findHolds() []facts.Interval {
+func (c *analyser) findHolds() []facts.Interval {
 	all := make([]facts.Interval, len(c.r.Grants))
 	for i, g := range c.r.Grants {
 		all[i] = facts.Interval{Grant: i, Start: g.Returned(), End: g.Returned(), StartT: g.Got(), EndT: g.Got(), Shared: g.Reader()}
@@ -157,7 +154,7 @@ func (c *counter) findHolds() []facts.Interval {
 }
 
 // conflicts groups the overlaps of work, and those of valid leases. byGrant has each grant that is in one of them.
-func (c *counter) conflicts() (all []*conflict, byGrant map[*facts.Grant]*part) {
+func (c *analyser) conflicts() (all []*conflict, byGrant map[*facts.Grant]*part) {
 	holds := c.holds
 	byGrant = map[*facts.Grant]*part{}
 	known := map[cause]*conflict{}
@@ -182,7 +179,7 @@ func (c *counter) conflicts() (all []*conflict, byGrant map[*facts.Grant]*part) 
 	return all, byGrant
 }
 
-func (c *counter) pairs() []pair {
+func (c *analyser) pairs() []pair {
 	mayShare := func(p pair) bool { // a third holder, who works without a lease, is the one too many
 		_, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise)
 		return bothValid && c.r.Shared()
@@ -190,7 +187,7 @@ func (c *counter) pairs() []pair {
 	return append(c.excess(c.lock.Promises), slices.DeleteFunc(c.excess(c.working), mayShare)...)
 }
 
-func (c *counter) excess(intervals []facts.Interval) (all []pair) {
+func (c *analyser) excess(intervals []facts.Interval) (all []pair) {
 	for rival, open := range c.r.Admits(intervals).Excess {
 		for _, first := range open {
 			all = append(all, pair{c.r.Grants[first.Grant], c.r.Grants[rival.Grant]})
@@ -200,7 +197,7 @@ func (c *counter) excess(intervals []facts.Interval) (all []pair) {
 }
 
 // causeOf says why two workers had the lock.
-func (c *counter) causeOf(p pair, hold facts.Interval, episodes periods) cause {
+func (c *analyser) causeOf(p pair, hold facts.Interval, episodes periods) cause {
 	if c.isRandom {
 		return c.randomCause(p, hold, episodes)
 	}
@@ -209,20 +206,20 @@ func (c *counter) causeOf(p pair, hold facts.Interval, episodes periods) cause {
 			return cause{kind: f.kind, fault: f}
 		}
 	}
-	if c.isStaging() {
+	if c.isOnUsersServer() {
 		return c.unseenCause(p, hold, episodes)
 	}
 	f := c.activeFault(p.first.Called(), p.rival.Returned())
 	if _, _, bothValid := facts.Overlap(p.first.Promise, p.rival.Promise); !bothValid {
 		return c.causeWithoutLease(p, hold, f)
 	}
-	hasTwoMasters := c.hasTwoMasters(p)
-	if failover := c.failoverBefore(p.rival); hasTwoMasters && failover != nil { // two masters may outlast their fault
+	hasSplitBrain := c.hasSplitBrain(p)
+	if failover := c.failoverBefore(p.rival); hasSplitBrain && failover != nil { // two masters may outlast their fault
 		f = c.activeFault(facts.Pos(failover), facts.Pos(failover))
 	}
 	hitsServer := f != nil && !f.kind.OfHolder
 	switch {
-	case hasTwoMasters && (!hitsServer || f.kind == plan.Delay || f.kind == plan.ClockJump || f.kind == plan.MinorityClock):
+	case hasSplitBrain && (!hitsServer || f.kind == plan.Delay || f.kind == plan.ClockJump || f.kind == plan.MinorityClock):
 		return cause{kind: Stall, masters: min(nodeOf(p.first), nodeOf(p.rival)) + max(nodeOf(p.first), nodeOf(p.rival))}
 	case !hitsServer:
 		return cause{kind: NoFault, holder: p.first}
@@ -232,7 +229,7 @@ func (c *counter) causeOf(p pair, hold facts.Interval, episodes periods) cause {
 
 // causeWithoutLease is for an overlap in which a worker had no valid lease. The active fault of a server counts, unless
 // the worker was late by itself.
-func (c *counter) causeWithoutLease(p pair, hold facts.Interval, active *fault) cause {
+func (c *analyser) causeWithoutLease(p pair, hold facts.Interval, active *fault) cause {
 	why := c.lateByItself(p.first, hold, p.rival.Got())
 	if c.claimsFalsely(p.rival, p.rival.Got()) {
 		why = cause{kind: FalseClaim, holder: p.rival}
@@ -247,7 +244,7 @@ func (c *counter) causeWithoutLease(p pair, hold facts.Interval, active *fault) 
 
 // claimsFalsely reports whether a client that the checker has caught at false claims told of a lease that g lacked at
 // some time.
-func (c *counter) claimsFalsely(g *facts.Grant, at time.Duration) bool {
+func (c *analyser) claimsFalsely(g *facts.Grant, at time.Duration) bool {
 	if !c.hasFalseClaims {
 		return false
 	}
@@ -256,7 +253,7 @@ func (c *counter) claimsFalsely(g *facts.Grant, at time.Duration) bool {
 }
 
 // lateByItself returns the cause for a holder that worked without a lease at some time, although no fault had delayed it.
-func (c *counter) lateByItself(g *facts.Grant, hold facts.Interval, at time.Duration) cause {
+func (c *analyser) lateByItself(g *facts.Grant, hold facts.Interval, at time.Duration) cause {
 	if c.claimsFalsely(g, at) {
 		return cause{kind: FalseClaim, holder: g}
 	}
@@ -266,15 +263,15 @@ func (c *counter) lateByItself(g *facts.Grant, hold facts.Interval, at time.Dura
 	return cause{kind: Overrun, holder: g}
 }
 
-// hasTwoMasters reports whether two servers of one group gave the lock.
-func (c *counter) hasTwoMasters(p pair) bool {
+// hasSplitBrain reports whether two servers of one group gave the lock.
+func (c *analyser) hasSplitBrain(p pair) bool {
 	first, second := nodeOf(p.first), nodeOf(p.rival)
 	return c.r.FailsOver() && first != "" && second != "" && first != second
 }
 
 // failoverBefore returns the first report of the last failover before a grant, or nil. A client may hear of it before
 // the history does. The simulation reports none.
-func (c *counter) failoverBefore(g *facts.Grant) (first *history.Event) {
+func (c *analyser) failoverBefore(g *facts.Grant) (first *history.Event) {
 	for _, e := range c.r.Masters {
 		isNew := first == nil || first.Node != e.Node
 		if isNew && e.T <= g.Got()+c.r.Tolerance.Busy {
@@ -295,7 +292,7 @@ func nodeOf(g *facts.Grant) string {
 }
 
 // addWrongWrites gives each wrong write to the conflict of its writer. A write without one is an incident by itself.
-func (c *counter) addWrongWrites(all []*conflict, byGrant map[*facts.Grant]*part) []*conflict {
+func (c *analyser) addWrongWrites(all []*conflict, byGrant map[*facts.Grant]*part) []*conflict {
 	for _, e := range c.lock.Resource.Accepted {
 		harm := c.harm(e)
 		if harm == 0 || e.Grant == nil {
@@ -318,7 +315,7 @@ func (c *counter) addWrongWrites(all []*conflict, byGrant map[*facts.Grant]*part
 
 // harm returns the number of updates that a write has undone, plus 1 if it has broken a rule of the workload. A late
 // write that raises the value again gives a negative number.
-func (c *counter) harm(e *facts.Entry) (n int64) {
+func (c *analyser) harm(e *facts.Entry) (n int64) {
 	x, rules := c.lock.Resource, c.r.Rules
 	if !x.Expires {
 		n = rules.Shown(x.Next(e.Event.Before, e)) - rules.Shown(e.Event.Value)
@@ -330,7 +327,7 @@ func (c *counter) harm(e *facts.Entry) (n int64) {
 }
 
 // brokenRule describes the damage of a write by the rules of the workload, or returns "".
-func (c *counter) brokenRule(write *history.Event) string {
+func (c *analyser) brokenRule(write *history.Event) string {
 	for _, rule := range c.r.Rules.Invariants {
 		before, _ := rule.Broken(write.Before)
 		if after, words := rule.Broken(write.Value); after > before && !rule.Cost {

@@ -49,8 +49,8 @@ func (l *Lock) Rate(k *plan.Kind) stats.Rate {
 	return stats.NewRate(min(broken, all), all)
 }
 
-// CalmRate is like Rate, without the faults that this machine has hindered.
-func (l *Lock) CalmRate(k *plan.Kind) stats.Rate {
+// UndisturbedRate is like Rate, without the faults that this machine has hindered.
+func (l *Lock) UndisturbedRate(k *plan.Kind) stats.Rate {
 	rate := l.Rate(k)
 	for _, row := range l.Rows {
 		rate.N -= row.HinderedBroken[k.Name]

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/checker/facts"
-	"lockchaos/history"
 	"lockchaos/internal/duration"
+	"lockchaos/locks"
+	"lockchaos/scenario"
 )
 
 // Mistake fails a call, unless the user accepts it. It is a finding that the checker blames on the client, or two
@@ -27,15 +27,24 @@ type Mistake struct {
 	IsStock bool   `json:"is_stock,omitempty"`
 }
 
-// Redsync says whether a lock is that library.
-type Redsync int
+// redsyncUse says whether a lock is redsync, and how it is set.
+type redsyncUse int
 
-// HastyRedsync is redsync with fail_fast, context_timeout or its own read_timeout.
 const (
-	NoRedsync Redsync = iota
-	StockRedsync
-	HastyRedsync
+	noRedsync redsyncUse = iota
+	stockRedsync
+	hastyRedsync // it does not wait for each reply
 )
+
+func redsyncUseOf(l scenario.Lock) redsyncUse {
+	switch {
+	case l.System == locks.External || !l.Topology().Redsync || l.Breaker:
+		return noRedsync
+	case l.FailFast || l.ContextTimeout || l.ReadTimeout != 0:
+		return hastyRedsync
+	}
+	return stockRedsync
+}
 
 func nameOf(f checker.Finding) string { return strings.ReplaceAll(f.Kind(), "/", "-") }
 
@@ -51,9 +60,9 @@ func (r *Result) Accepts(m Mistake) bool {
 // If a run has this many excused findings of one name, the answer reports them as a doubt.
 const recurs = 3
 
-// countMistakes finds the mistakes of a run. On a busy machine, the checker excuses most findings, whenever they
-// happened. A hammer is not repeated then, so it looks at the time of each, and keeps what recurs as a doubt.
-func (c *counter) countMistakes(n *Counts) {
+// countMistakes finds the mistakes of a run. On a busy machine, the checker excuses most findings. Such a finding
+// accuses nobody, but it is a doubt if it recurs, or if the machine did not stall around it.
+func (c *analyser) countMistakes(n *Counts) {
 	excused := map[string]int{}
 	for _, f := range c.Verdict.Findings {
 		if c.mayFollowFaults(f) {
@@ -65,12 +74,12 @@ func (c *counter) countMistakes(n *Counts) {
 		}
 		switch {
 		case !c.blamesClient(f) || c.isEndedSession(f):
-		case !f.Excused || c.needsNoStall(f):
+		case !f.Excused:
 			n.addMistake(m)
 		case f.ID != checker.DoubleGrant: // the table has a line for those of a stall
 			excused[m.Name]++
-			if excused[m.Name] == recurs {
-				n.Doubts = append(n.Doubts, m)
+			if excused[m.Name] == recurs || c.stalled(f.At-c.ttl(), f.At+f.Lasted) < c.r.Tolerance.Delay {
+				addByName(&n.Doubts, m)
 			}
 		}
 	}
@@ -78,10 +87,10 @@ func (c *counter) countMistakes(n *Counts) {
 
 // confirmLongLease makes a mistake of a lease that the checker only suspects. A living holder may renew its lock in
 // another key, but a paused or dead one does not.
-func (c *counter) confirmLongLease(n *Counts) {
-	blocked := Cell(n.Trials).WithWork(Down, Stuck).Where(func(t Trial) bool { return KindNamed(t.Kind).OfHolder && !t.StuckFence })
+func (c *analyser) confirmLongLease(n *Counts) {
+	blocked := Cell(n.Tries).WithWork(Down, Stuck).Where(func(t Try) bool { return KindNamed(t.Kind).OfHolder && !t.StuckFence })
 	i := slices.IndexFunc(n.Noted, func(m Mistake) bool { return m.Name == checker.LongLease })
-	if i >= 0 && len(blocked) > 0 {
+	if i >= 0 && len(blocked) > 0 && c.Verdict.Disturbed == "" {
 		m := n.Noted[i]
 		m.Words = fmt.Sprintf("the key of the lock outlasts its lease of %s, and nobody got the lock for %s after %s",
 			duration.Exact(c.ttl()), duration.Seconds(blocked[0].Longest), One(KindNamed(blocked[0].Kind).Noun))
@@ -91,7 +100,7 @@ func (c *counter) confirmLongLease(n *Counts) {
 
 // blamesClient leaves out the consequences of another mistake, so that one name accepts them all. A stuck lock has an
 // exit code of its own, and so has one that never worked.
-func (c *counter) blamesClient(f checker.Finding) bool {
+func (c *analyser) blamesClient(f checker.Finding) bool {
 	isSummary := f.More > 0
 	followsMistake := f.Follows > 0 && c.Verdict.Findings[f.Follows-1].LibraryFault()
 	hasOwnCode := f.ID == checker.Wedge || len(c.lock.Grants) == 0
@@ -101,7 +110,7 @@ func (c *counter) blamesClient(f checker.Finding) bool {
 
 // mayFollowFaults reports whether a finding is only a wait, during or soon after random faults. Overlapping faults can
 // keep any client from a clean-up, in more ways than the checker knows.
-func (c *counter) mayFollowFaults(f checker.Finding) bool {
+func (c *analyser) mayFollowFaults(f checker.Finding) bool {
 	waits := []string{checker.Orphan, checker.Lockout, checker.SleepingWaiter, checker.NeedlessError, checker.FalseLoss}
 	from := f.At - c.ttl()
 	if c.r.FailsOver() { // Sentinels can need minutes to recover
@@ -112,7 +121,7 @@ func (c *counter) mayFollowFaults(f checker.Finding) bool {
 
 // isEndedSession reports whether a client only relied on a session that its servers ended around a fault. A session
 // has no deadline that a client could watch, so each client learns that late.
-func (c *counter) isEndedSession(f checker.Finding) bool {
+func (c *analyser) isEndedSession(f checker.Finding) bool {
 	if f.ID != checker.FalseLease {
 		return false
 	}
@@ -121,31 +130,11 @@ func (c *counter) isEndedSession(f checker.Finding) bool {
 	return g.Session() && slices.ContainsFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, from, f.At) })
 }
 
-// needsNoStall reports whether neither the machine nor a staged fault can explain a finding.
-func (c *counter) needsNoStall(f checker.Finding) bool {
-	busy := c.r.Tolerance.Busy
-	from, to := f.At-busy, f.At+busy
-	hasFault := slices.ContainsFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, from, to) })
-	switch f.ID {
-	case checker.SharedOwner: // no waiting gives two hosts one owner value
-		return true
-	case checker.LongLease: // a client may shorten it with its next command, which would have had to wait for a whole lease
-		return !hasFault && c.stalled(f.At, f.At+c.ttl()) < c.ttl()*9/10
-	case checker.Orphan: // a client may release in the background
-		isReleased := len(f.Grants) > 0 && hasReleased(c.r.ByGrant[f.Grants[0]])
-		return !hasFault && isReleased && f.Lasted > busy && c.stalled(from, to) < busy
+func (c *analyser) mistakeOf(f checker.Finding) Mistake {
+	words, rest, _ := strings.Cut(f.Words, ". ") // the page of the run has the rest, such as the times of the grants
+	if why, _, _ := strings.Cut(rest, " (unused from"); f.ID == checker.Orphan && why != "" {
+		words += ". " + why
 	}
-	// Among random faults, processes start all the time, so few runs are calm as a whole. A failover may be the machine's.
-	return c.isRandom && !c.r.FailsOver() && c.stalled(f.At-c.ttl(), f.At+f.Lasted) < c.r.Tolerance.Delay
-}
-
-// hasReleased reports whether a release of a grant has a known result.
-func hasReleased(g *facts.Grant) bool {
-	return slices.ContainsFunc(g.Releases, func(o *facts.Op) bool { return o.Result() != history.Unknown })
-}
-
-func (c *counter) mistakeOf(f checker.Finding) Mistake {
-	words, _, _ := strings.Cut(f.Words, ". ") // the page of the run has the rest, such as the times of the grants
 	if f.ID == checker.DoubleGrant {
 		words = strings.Replace(words, ": ", ", because ", 1)
 	}
@@ -156,20 +145,25 @@ func (c *counter) mistakeOf(f checker.Finding) Mistake {
 		words += ". The active fault: " + c.faults[i].kind.Noun
 	}
 	m := Mistake{Name: nameOf(f), Words: words, Run: c.Dir, From: f.At, To: f.At + f.Lasted}
-	if c.Redsync != NoRedsync && f.Cause == checker.CauseStaleMessage {
-		m.Known, m.IsStock = "late-release", c.Redsync == StockRedsync
+	if c.redsync != noRedsync && f.Cause == checker.CauseStaleMessage {
+		m.Known, m.IsStock = "late-release", c.redsync == stockRedsync
 	}
 	return m
 }
 
 // addTwoLeases adds two valid leases without a fault as a mistake, unless one of the client explains them. The checker
-// may blame a server, or excuse all findings of a run.
-func (c *counter) addTwoLeases(n *Counts, x *conflict) {
+// may blame a server for them. If it excuses them, they are only a doubt.
+func (c *analyser) addTwoLeases(n *Counts, x *conflict) {
 	explains := func(m Mistake) bool {
 		return strings.HasPrefix(m.Name, checker.DoubleGrant) || m.Name == checker.ForeignRelease
 	}
-	if !slices.ContainsFunc(n.Mistakes, explains) {
-		n.addMistake(Mistake{Name: checker.DoubleGrant, Words: c.twoHolders(x), Run: c.Dir, From: x.from, To: x.to})
+	m := Mistake{Name: checker.DoubleGrant, Words: c.twoHolders(x), Run: c.Dir, From: x.from, To: x.to}
+	switch {
+	case slices.ContainsFunc(n.Mistakes, explains):
+	case c.doubleGrant(x.pair).Excused:
+		addByName(&n.Doubts, m)
+	default:
+		n.addMistake(m)
 	}
 }
 

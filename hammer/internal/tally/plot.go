@@ -66,7 +66,7 @@ func newPlot(length time.Duration) Plot {
 	return p
 }
 
-func (c *counter) plot() Plot {
+func (c *analyser) plot() Plot {
 	p := newPlot(c.workEnd())
 	at := func(t time.Duration) *Point { return &p.Points[min(t, p.Length)/p.Step] }
 	for i, e := range c.lock.Resource.Accepted {
@@ -101,7 +101,7 @@ func (c *counter) plot() Plot {
 	return p
 }
 
-func (c *counter) band(f *fault) Band {
+func (c *analyser) band(f *fault) Band {
 	return Band{f.kind.Name, f.start().T, c.r.TimeOf(f.until(c.r))}
 }
 

@@ -15,23 +15,23 @@ import (
 
 // This file sums up the runs with random faults.
 
-// Chance has what only runs with random faults count.
-type Chance struct {
+// Statistics has what only runs with random faults count.
+type Statistics struct {
 	// Faults counts those with a proven effect. Drawn counts all, and MachineTime is their time, summed over the machines.
 	Faults      int           `json:"faults"`
 	Drawn       int           `json:"drawn"`
 	MachineTime time.Duration `json:"machine_time"`
-	// Calm counts the runs that this machine has not slowed by a tenth. With counts those of them that had a cause or an event.
-	Calm int            `json:"calm"`
-	With map[string]int `json:"with"`
+	// Undisturbed counts the runs that this machine has not slowed by a tenth. With counts those of them that had a cause or an event.
+	Undisturbed int            `json:"calm"`
+	With        map[string]int `json:"with"`
 	// Idle sums up the share of each run in which nobody could work, and IdleSquares the squares of these shares.
 	Idle        float64 `json:"idle"`
 	IdleSquares float64 `json:"idle_squares"`
-	// Spoilt counts the runs that prove less than they should. Counts.Gap tells the first.
-	Spoilt int `json:"spoilt,omitempty"`
+	// Inconclusive counts the runs that prove less than they should. Counts.Gap tells the first.
+	Inconclusive int `json:"spoilt,omitempty"`
 }
 
-// The events of Chance.With that are no cause.
+// The events of Statistics.With that are no cause.
 const (
 	anyCause   = "two-holders"
 	longOutage = "long-outage"
@@ -41,20 +41,17 @@ const (
 // IsRandom reports whether the faults were random.
 func (r *Result) IsRandom() bool { return slices.Contains(r.Settings.Faults, plan.Random.Name) }
 
-func (c *counter) countRandom(n *Counts) {
-	x := &Chance{Drawn: len(c.faults), MachineTime: c.MachineTime, With: map[string]int{}}
+func (c *analyser) countRandom(n *Counts) {
+	x := &Statistics{Drawn: len(c.faults), MachineTime: c.machineTime, With: map[string]int{}}
 	n.Random = x
 	for _, f := range c.faults {
 		if f.tookEffect() {
 			x.Faults++
 		}
 	}
-	for _, m := range n.Mistakes {
-		c.addSuspect(n, m.Name, m.From, m.To)
-	}
 	if len(c.stuckFences) > 0 {
-		n.LastTry.Trial = Trial{Kind: plan.Random.Name, Outcome: Stuck, Work: Stuck, StuckFence: true}
-		n.addTrials(Trials{Trial: n.LastTry.Trial, N: 1, Run: c.Dir})
+		n.LastTry.Try = Try{Kind: plan.Random.Name, Outcome: Stuck, Work: Stuck, StuckFence: true}
+		n.addTries(Tries{Try: n.LastTry.Try, N: 1, Run: c.Dir})
 	}
 	if len(c.lock.Grants) > 0 {
 		x.Idle = c.measureIdle(n)
@@ -63,7 +60,7 @@ func (c *counter) countRandom(n *Counts) {
 	if wasBusy := c.stalled(0, c.workEnd()) > c.workEnd()/10; wasBusy || c.CutShort {
 		return
 	}
-	x.Calm = 1
+	x.Undisturbed = 1
 	for kind := range n.Incidents {
 		x.With[kind], x.With[anyCause] = 1, 1
 	}
@@ -75,7 +72,7 @@ func (c *counter) countRandom(n *Counts) {
 }
 
 // measureIdle returns the share of the run that outages took, and notes the longest.
-func (c *counter) measureIdle(n *Counts) float64 {
+func (c *analyser) measureIdle(n *Counts) float64 {
 	var sum time.Duration
 	for _, p := range c.meter.Standstills(period{To: c.workEnd()}) {
 		if p.Length() >= tolerance.LeastOutage(c.ttl()) {
@@ -87,15 +84,15 @@ func (c *counter) measureIdle(n *Counts) float64 {
 }
 
 // plus returns the sum. Both may be nil.
-func (x *Chance) plus(y *Chance) *Chance {
+func (x *Statistics) plus(y *Statistics) *Statistics {
 	if x == nil || y == nil {
 		return cmp.Or(x, y)
 	}
-	sum := &Chance{
-		Faults: x.Faults + y.Faults, Drawn: x.Drawn + y.Drawn, MachineTime: x.MachineTime + y.MachineTime, Calm: x.Calm + y.Calm,
-		Idle: x.Idle + y.Idle, IdleSquares: x.IdleSquares + y.IdleSquares, Spoilt: x.Spoilt + y.Spoilt, With: map[string]int{},
+	sum := &Statistics{
+		Faults: x.Faults + y.Faults, Drawn: x.Drawn + y.Drawn, MachineTime: x.MachineTime + y.MachineTime, Undisturbed: x.Undisturbed + y.Undisturbed,
+		Idle: x.Idle + y.Idle, IdleSquares: x.IdleSquares + y.IdleSquares, Inconclusive: x.Inconclusive + y.Inconclusive, With: map[string]int{},
 	}
-	for _, part := range []*Chance{x, y} {
+	for _, part := range []*Statistics{x, y} {
 		for name, n := range part.With {
 			sum.With[name] += n
 		}
@@ -103,17 +100,17 @@ func (x *Chance) plus(y *Chance) *Chance {
 	return sum
 }
 
-// ChanceOf returns the sum of some rows.
-func ChanceOf(rows ...*Row) *Chance {
-	sum := new(Chance)
+// StatisticsOf returns the sum of some rows.
+func StatisticsOf(rows ...*Row) *Statistics {
+	sum := new(Statistics)
 	for _, row := range rows {
 		sum = sum.plus(row.Random)
 	}
 	return sum
 }
 
-// TwoHolders returns the share of the calm runs in which two workers had the lock.
-func (x *Chance) TwoHolders() stats.Rate { return stats.NewRate(x.With[anyCause], x.Calm) }
+// TwoHolders returns the share of the undisturbed runs in which two workers had the lock.
+func (x *Statistics) TwoHolders() stats.Rate { return stats.NewRate(x.With[anyCause], x.Undisturbed) }
 
 // IdleShare returns the mean share of a run in which nobody could work, and its standard error. It leaves out the runs
 // with a fence if there are others, because a stuck fence is no outage of the lock.
@@ -122,7 +119,7 @@ func (r *Result) IdleShare(l *Lock) (share, standardError float64) {
 	for _, row := range rows {
 		runs += float64(row.Runs)
 	}
-	x := ChanceOf(rows...)
+	x := StatisticsOf(rows...)
 	share = x.Idle / max(1, runs)
 	const fewest = 20 // fewer runs do not show their spread
 	if runs < fewest {
@@ -139,10 +136,10 @@ func (r *Result) Unfenced(l *Lock) []*Row {
 	return l.Rows
 }
 
-// gap returns why a row proves too little, or nil. Among many runs with random faults, a few may be spoilt.
+// gap returns why a row proves too little, or nil. Among many runs with random faults, a few may be inconclusive.
 func (row *Row) gap() *Problem {
 	switch x := row.Random; {
-	case x == nil || 4*x.Spoilt > row.Runs:
+	case x == nil || 4*x.Inconclusive > row.Runs:
 		return row.Gap
 	case x.Faults == 0:
 		return &Problem{Words: "no fault took effect: use a longer --for, or a shorter --every"}
@@ -205,25 +202,25 @@ func (l *Lock) Evidence(kind string) *Evidence {
 	return new(Evidence)
 }
 
-// randomRates has the share of the calm runs with each cause, with any cause, with a long outage, and with a stuck fence.
+// randomRates has the share of the undisturbed runs with each cause, with any cause, with a long outage, and with a stuck fence.
 func (r *Result) randomRates(l *Lock) (all []results.Rate) {
-	add := func(name, what string, x *Chance) *results.Rate {
-		all = append(all, results.Rate{Name: l.Series + ": " + name, Broken: x.With[name], Faults: x.Calm, Method: r.Method, OfRounds: what})
+	add := func(name, what string, x *Statistics) *results.Rate {
+		all = append(all, results.Rate{Name: l.Series + ": " + name, Broken: x.With[name], Faults: x.Undisturbed, Method: r.Method, OfRounds: what})
 		return &all[len(all)-1]
 	}
 	for _, k := range Causes() {
 		if k == Stall {
 			continue
 		}
-		rate := add(k.Name, fmt.Sprintf("had two holders (%s)", k.Row), ChanceOf(l.Rows...))
+		rate := add(k.Name, fmt.Sprintf("had two holders (%s)", k.Row), StatisticsOf(l.Rows...))
 		if e := l.Evidence(k.Name); e.Run != "" {
 			rate.Run, rate.Incident, rate.File = e.Run, k.Name, e.File
 		}
 	}
-	add(anyCause, "had two holders", ChanceOf(l.Rows...))
-	add(longOutage, "had no work for a quarter of their time", ChanceOf(r.Unfenced(l)...))
+	add(anyCause, "had two holders", StatisticsOf(l.Rows...))
+	add(longOutage, "had no work for a quarter of their time", StatisticsOf(r.Unfenced(l)...))
 	if i := slices.IndexFunc(l.Rows, r.ChecksTokens); i >= 0 {
-		add(stuckFence, "left the fence stuck", ChanceOf(l.Rows[i]))
+		add(stuckFence, "left the fence stuck", StatisticsOf(l.Rows[i]))
 	}
 	return all
 }

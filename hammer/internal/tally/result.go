@@ -89,6 +89,8 @@ func (s Settings) IsCounter() bool { return s.Workload == workloads.Default().Na
 type Skip struct {
 	Kind string `json:"kind"`
 	Why  string `json:"why"`
+	// IsNamed is set if the user asked for this kind by its name. The call then cannot pass.
+	IsNamed bool `json:"named,omitempty"`
 }
 
 // Row has the counts of one lock with one guard.
@@ -132,6 +134,8 @@ type Setup struct {
 	// Key is set if we have learned the key of the lock. Unseen says why we could not, so that the lock got no fault.
 	Key    string   `json:"key,omitempty"`
 	Unseen *Problem `json:"unseen,omitempty"`
+	// Explore is the command that searches a user's own lock for bugs.
+	Explore string `json:"explore,omitempty"`
 	// AgainstSilence names the setting with which the client does not wait for a server that gives no answer.
 	AgainstSilence string `json:"against_silence,omitempty"`
 	// OurClient is set if a failover behind one address meets the go-redis of a built-in lock. Lags is set if its replica lags.
@@ -154,8 +158,8 @@ type Counts struct {
 	Added int64 `json:"added"`
 	Value int64 `json:"value"`
 	Lost  int64 `json:"lost"`
-	// Tries counts the acquires that were answered. Handovers counts the grants to another worker than the one before.
-	Tries     int `json:"tries,omitempty"`
+	// Acquires counts those that were answered. Handovers counts the grants to another worker than the one before.
+	Acquires  int `json:"tries,omitempty"`
 	Handovers int `json:"handovers,omitempty"`
 	// Held is the time in which a worker relied on the lock.
 	Held time.Duration `json:"held,omitempty"`
@@ -164,8 +168,6 @@ type Counts struct {
 	Wasted int `json:"unwon,omitempty"`
 	// Bare counts those of Won that had only a bare majority of the servers.
 	Bare int `json:"bare_majorities,omitempty"`
-	// BareAt has their times in a single run.
-	BareAt []time.Duration `json:"-"`
 	// WrongWrites counts the writes that undid others, or broke a rule of the workload. Damage counts the findings
 	// about wrong data. Such a finding can also be a write that has raised the counter again.
 	WrongWrites int `json:"wrong_writes,omitempty"`
@@ -182,6 +184,8 @@ type Counts struct {
 	// writes are linearizable. Each is ok, illegal or unknown.
 	Holders string `json:"holders"`
 	Data    string `json:"data"`
+	// Unchecked counts the runs in which Porcupine gave up on the holders.
+	Unchecked int `json:"unchecked,omitempty"`
 	// TwoHolders counts the incidents in which two workers had the lock at once.
 	TwoHolders int `json:"two_holders"`
 	// Faults counts the faults with a proven effect, and Broken those of them during which two workers had the lock.
@@ -193,9 +197,9 @@ type Counts struct {
 	// HinderedBroken those of them that still broke the lock. Faults and Broken include them.
 	Hindered       map[string]int `json:"hindered,omitempty"`
 	HinderedBroken map[string]int `json:"hindered_broken,omitempty"`
-	// Trials has the outcomes of the tries. LastTry is the last one of a single run.
-	Trials  []Trials `json:"trials,omitempty"`
-	LastTry Try      `json:"-"`
+	// Tries has the outcomes of the tries. LastTry is the last one of a single run.
+	Tries   []Tries     `json:"trials,omitempty"`
+	LastTry NumberedTry `json:"-"`
 	// Examples has the first incidents of each kind, in order.
 	Examples []Incident `json:"examples,omitempty"`
 	// Mistakes has the first mistake of each name.
@@ -215,9 +219,8 @@ type Counts struct {
 	Service map[string]*Service `json:"service,omitempty"`
 	// Journal is nil unless the run was on the user's own Redis.
 	Journal *Journal `json:"diary,omitempty"`
-	// Random is nil unless the faults were random. Incidents then has their causes, and a single run has Suspects.
-	Random   *Chance   `json:"random,omitempty"`
-	Suspects []Suspect `json:"-"`
+	// Random is nil unless the faults were random. Incidents then has their causes.
+	Random *Statistics `json:"random,omitempty"`
 
 	Plot Plot `json:"plot"`
 	// FirstPlot has the first run, if Plot has too many faults to show them.
@@ -297,8 +300,8 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// HasTrials reports whether the result has an outcome for each try. Earlier releases counted only two holders.
-func (r *Result) HasTrials() bool { return r.Method >= 2 }
+// HasTries reports whether the result has an outcome for each try. Earlier releases counted only two holders.
+func (r *Result) HasTries() bool { return r.Method >= 2 }
 
 // Copy returns a result whose rows have their own numbers.
 func (r *Result) Copy() Result {

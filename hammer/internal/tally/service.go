@@ -52,13 +52,13 @@ type trouble struct {
 
 // listener judges the calls of the workers.
 type listener struct {
-	*counter
+	*analyser
 	taken periods
 	slow  time.Duration
 }
 
 // absences returns the times without service, in the order of their starts.
-func (c *counter) absences() (all []Absence) {
+func (c *analyser) absences() (all []Absence) {
 	calls := map[string][]*facts.Op{}
 	var took []time.Duration
 	taken := c.takenTimes()
@@ -79,7 +79,7 @@ func (c *counter) absences() (all []Absence) {
 	}
 	slices.Sort(took)
 	least := leastAfterFailover
-	if c.isStaging() || c.move() == nil {
+	if c.isOnUsersServer() || c.move() == nil {
 		least = leastAbsence
 	}
 	l := listener{c, merged(taken), max(least, 4*checker.Quantile(took, 80))} // some clients wait within an acquire
@@ -91,11 +91,11 @@ func (c *counter) absences() (all []Absence) {
 }
 
 // isUsual reports whether a call tells how long calls take while the servers work.
-func (c *counter) isUsual(o *facts.Op) bool {
+func (c *analyser) isUsual(o *facts.Op) bool {
 	f := c.move()
 	isBeforeMove := f == nil || f.strike().Start == nil || o.Ret.Seq < f.strike().Start.Seq
-	isCalm := f != nil || c.activeFault(facts.Pos(o.Call), facts.Pos(o.Ret)) == nil
-	return isBeforeMove && isCalm && o.Ret.Code != history.CodeNoAnswer
+	isUndisturbed := f != nil || c.activeFault(facts.Pos(o.Call), facts.Pos(o.Ret)) == nil
+	return isBeforeMove && isUndisturbed && o.Ret.Code != history.CodeNoAnswer
 }
 
 func byNumber(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }
@@ -220,7 +220,7 @@ func (s *Service) with(other *Service) *Service {
 }
 
 // countService adds up the absences of each worker since the failover of its run.
-func (c *counter) countService(n *Counts, absences []Absence) {
+func (c *analyser) countService(n *Counts, absences []Absence) {
 	f := c.move()
 	if f == nil || f.flaw() != nil || c.CutShort {
 		return
@@ -253,7 +253,7 @@ func since(began time.Duration, worker string, absences []Absence) Absence {
 }
 
 // move returns the failover behind one address, or nil.
-func (c *counter) move() *fault {
+func (c *analyser) move() *fault {
 	if i := slices.IndexFunc(c.faults, func(f *fault) bool { return f.kind.Moves }); i >= 0 {
 		return c.faults[i]
 	}
@@ -261,7 +261,7 @@ func (c *counter) move() *fault {
 }
 
 // strandedIn words the workers that never came back. It returns nil if there are none.
-func (c *counter) strandedIn(absences []Absence) *Stranding {
+func (c *analyser) strandedIn(absences []Absence) *Stranding {
 	never := slices.DeleteFunc(slices.Clone(absences), func(a Absence) bool { return !a.Never })
 	if len(never) == 0 || c.CutShort {
 		return nil

@@ -79,10 +79,10 @@ type Overlap struct {
 // mostEntries limits each list of a journal.
 const mostEntries = 1000
 
-func (c *counter) isStaging() bool { return c.History.Header.Unseen }
+func (c *analyser) isOnUsersServer() bool { return c.History.Header.Unseen }
 
 // journal leaves out the absences that a stall of this machine explains.
-func (c *counter) journal(absences []Absence) *Journal {
+func (c *analyser) journal(absences []Absence) *Journal {
 	d := &Journal{Began: c.History.Header.Began, Run: c.Dir, To: c.workEnd()}
 	if len(c.r.Ops) > 0 {
 		d.From = c.r.Ops[0].Call.T
@@ -118,7 +118,7 @@ func (c *counter) journal(absences []Absence) *Journal {
 	return d
 }
 
-func (c *counter) addNotes(d *Journal) {
+func (c *analyser) addNotes(d *Journal) {
 	for _, e := range c.notes(history.CodeNewPrimary) {
 		d.NewPrimaries = keep(d, d.NewPrimaries, e.T)
 	}
@@ -138,7 +138,7 @@ func (c *counter) addNotes(d *Journal) {
 }
 
 // judgeStaging finds the longest outage, the cause of a bad end, and the outcome of the user's failover.
-func (c *counter) judgeStaging(n *Counts) {
+func (c *analyser) judgeStaging(n *Counts) {
 	d := n.Journal
 	n.Outage = Outage{}
 	var last Stoppage
@@ -151,7 +151,7 @@ func (c *counter) judgeStaging(n *Counts) {
 }
 
 // assignBlame blames the client only if the address serves a new connection, and our proxy has not interfered.
-func (c *counter) assignBlame(n *Counts, last Stoppage) {
+func (c *analyser) assignBlame(n *Counts, last Stoppage) {
 	d := n.Journal
 	switch cause := last.lastCause(); {
 	case d.End != nil:
@@ -173,9 +173,9 @@ func (c *counter) assignBlame(n *Counts, last Stoppage) {
 }
 
 // countFailover adds the one try of a run, if anything happened. An overlap before any failover makes the run inconclusive.
-func (c *counter) countFailover(n *Counts, last Stoppage) {
+func (c *analyser) countFailover(n *Counts, last Stoppage) {
 	d := n.Journal
-	t := d.trial(last)
+	t := d.try(last)
 	signs := c.signsOfFailover(d)
 	for _, x := range n.Examples {
 		switch {
@@ -187,13 +187,13 @@ func (c *counter) countFailover(n *Counts, last Stoppage) {
 		}
 	}
 	if hasHappened := signs != nil || d.End != nil || t.StuckFence; hasHappened && !c.CutShort {
-		n.addTrials(Trials{Trial: t, N: 1, Run: c.Dir, Longest: n.Outage.Length, Outages: []time.Duration{n.Outage.Length}})
+		n.addTries(Tries{Try: t, N: 1, Run: c.Dir, Longest: n.Outage.Length, Outages: []time.Duration{n.Outage.Length}})
 	}
 }
 
-// trial derives the outcome of the user's failover from the journal and its last stoppage.
-func (d *Journal) trial(last Stoppage) Trial {
-	t := Trial{Kind: Failover.Name, Work: Held}
+// try derives the outcome of the user's failover from the journal and its last stoppage.
+func (d *Journal) try(last Stoppage) Try {
+	t := Try{Kind: Failover.Name, Work: Held}
 	hasStopped := slices.ContainsFunc(d.Stoppages, func(s Stoppage) bool { return s.lastCause().Cause != OurFault })
 	switch end := cmp.Or(d.End, &Answer{}).Cause; {
 	case end == Unreachable || end == NoWrites:
@@ -212,7 +212,7 @@ func (d *Journal) trial(last Stoppage) Trial {
 }
 
 // signsOfFailover returns when the workers met a new primary, or an outage that a new connection or their own calls confirm.
-func (c *counter) signsOfFailover(d *Journal) (all []time.Duration) {
+func (c *analyser) signsOfFailover(d *Journal) (all []time.Duration) {
 	for _, at := range d.NewPrimaries {
 		if len(c.meter.Jobs) > 0 && at > c.meter.Jobs[0].From {
 			all = append(all, at)
@@ -269,7 +269,7 @@ func (x *conflict) overlap() Overlap {
 }
 
 // episodes joins overlaps that follow each other closely, as with two primaries.
-func (c *counter) episodes(pairs []pair) periods {
+func (c *analyser) episodes(pairs []pair) periods {
 	var all []period
 	for _, p := range pairs {
 		all = append(all, period{From: p.rival.Got(), To: p.rival.Got() + max(2*time.Second, c.ttl())})
@@ -278,7 +278,7 @@ func (c *counter) episodes(pairs []pair) periods {
 }
 
 // unseenCause returns the cause of an overlap on the user's own Redis.
-func (c *counter) unseenCause(p pair, hold facts.Interval, episodes periods) cause {
+func (c *analyser) unseenCause(p pair, hold facts.Interval, episodes periods) cause {
 	if hold.EndT-hold.StartT > c.ttl() && p.rival.Got()-hold.StartT > c.ttl() {
 		return c.lateByItself(p.first, hold, p.rival.Got())
 	}

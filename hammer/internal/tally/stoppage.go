@@ -52,7 +52,7 @@ var causeOfAnswer = map[string]Cause{
 // sureAfter is the time in which at least one whole question of ours falls.
 const sureAfter = 2 * time.Second
 
-func (c *counter) notes(codes ...string) (all []history.Event) {
+func (c *analyser) notes(codes ...string) (all []history.Event) {
 	for _, e := range c.History.Events {
 		if e.Kind == history.Note && slices.Contains(codes, e.Code) {
 			all = append(all, e)
@@ -62,7 +62,7 @@ func (c *counter) notes(codes ...string) (all []history.Event) {
 }
 
 // answers returns each answer of the address, from its question to the next change. A healthy one has no cause.
-func (c *counter) answers() (all []Answer) {
+func (c *analyser) answers() (all []Answer) {
 	for _, e := range c.History.Events {
 		cause, isAnswer := causeOfAnswer[e.Code]
 		if e.Kind != history.Note || !isAnswer {
@@ -81,7 +81,7 @@ func (c *counter) answers() (all []Answer) {
 }
 
 // keyTimes returns when a new connection could see the key of the lock.
-func (c *counter) keyTimes() (all []Answer) {
+func (c *analyser) keyTimes() (all []Answer) {
 	notes := c.notes(history.CodeLockKey, history.CodeNoLockKey)
 	for i, e := range notes {
 		end := c.r.End().T
@@ -99,7 +99,7 @@ func (c *counter) keyTimes() (all []Answer) {
 }
 
 // stoppages leaves out the times that a stall of this machine explains.
-func (c *counter) stoppages(answers []Answer) (all []Stoppage) {
+func (c *analyser) stoppages(answers []Answer) (all []Stoppage) {
 	if len(c.lock.Acquires) == 0 {
 		return nil
 	}
@@ -129,12 +129,12 @@ func (c *counter) stoppages(answers []Answer) (all []Stoppage) {
 }
 
 // isOnlyStall reports whether this machine stalled for most of a time, and no new connection met a problem in it.
-func (c *counter) isOnlyStall(p period, answers []Answer) bool {
+func (c *analyser) isOnlyStall(p period, answers []Answer) bool {
 	showsProblem := func(a Answer) bool { return a.Cause != "" && a.From < p.To && p.From < a.From+a.Length }
 	return c.stalled(p.From, p.To) > p.Length()/2 && !slices.ContainsFunc(answers, showsProblem)
 }
 
-func (c *counter) lastReturn() (last time.Duration) {
+func (c *analyser) lastReturn() (last time.Duration) {
 	for _, o := range c.lock.Acquires {
 		if o.Ret != nil {
 			last = max(last, o.Ret.T)
@@ -143,10 +143,10 @@ func (c *counter) lastReturn() (last time.Duration) {
 	return last
 }
 
-func (c *counter) took(o *facts.Op) time.Duration { return o.Took() - c.meter.Paced[o.ID] }
+func (c *analyser) took(o *facts.Op) time.Duration { return o.Took() - c.meter.Paced[o.ID] }
 
 // causesIn gives each moment of a gap to the first answer that covers it.
-func (c *counter) causesIn(gap period, explained []Answer) (all []Answer) {
+func (c *analyser) causesIn(gap period, explained []Answer) (all []Answer) {
 	const step = 100 * time.Millisecond
 	explained = slices.DeleteFunc(slices.Clone(explained), func(a Answer) bool { return a.From > gap.To || a.From+a.Length < gap.From })
 	refusals := c.refusalTimes(gap)
@@ -170,7 +170,7 @@ func (c *counter) causesIn(gap period, explained []Answer) (all []Answer) {
 }
 
 // refusalTimes reaches from the first grant of a gap whose holder the guard has refused, to the last refusal.
-func (c *counter) refusalTimes(gap period) periods {
+func (c *analyser) refusalTimes(gap period) periods {
 	var all periods
 	for _, e := range c.r.Ledger {
 		if e.Grant == nil || e.Event.Result != history.Refused || e.Grant.Got() < gap.From || e.Grant.Got() > gap.To {

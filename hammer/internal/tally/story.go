@@ -13,7 +13,7 @@ import (
 )
 
 // story tells an incident in two sentences: how it came about, and what became of the data.
-func (c *counter) story(x *conflict) string {
+func (c *analyser) story(x *conflict) string {
 	slow := x.first
 	if x.rival == nil {
 		return c.outcome(x)
@@ -43,14 +43,14 @@ func (c *counter) story(x *conflict) string {
 }
 
 // twoHolders says how two workers came to have the lock, without a full stop.
-func (c *counter) twoHolders(x *conflict) string {
+func (c *analyser) twoHolders(x *conflict) string {
 	first, rival := x.first.Host, x.rival.Host
 	both := fmt.Sprintf("%s got the lock while the lease of %s was still valid", rival, first)
-	hasTwoMasters := c.hasTwoMasters(x.pair)
-	if hasTwoMasters {
+	hasSplitBrain := c.hasSplitBrain(x.pair)
+	if hasSplitBrain {
 		both = fmt.Sprintf("two masters gave the lock at once: %s to %s, and %s to %s", nodeOf(x.first), first, nodeOf(x.rival), rival)
 	}
-	if hasTwoMasters && c.r.LastOf([]string{history.EndsNode}, x.first.Returned(), x.rival.Returned(), nodeOf(x.first)) != nil {
+	if hasSplitBrain && c.r.LastOf([]string{history.EndsNode}, x.first.Returned(), x.rival.Returned(), nodeOf(x.first)) != nil {
 		both = fmt.Sprintf("the new master %s gave the lock to %s while the lease of %s was still valid", nodeOf(x.rival), rival, first)
 	}
 	late := fmt.Sprintf("%s got the lock while %s still worked after its lease", rival, first)
@@ -71,14 +71,14 @@ func (c *counter) twoHolders(x *conflict) string {
 		return fmt.Sprintf("%s and %s worked at once, and the client of %s claimed a lease that no server had given", first, rival, x.holder.Host)
 	case x.kind == Overrun:
 		return late
-	case hasTwoMasters:
+	case hasSplitBrain:
 		return "The master was replaced without a fault, and " + both
 	}
 	return fmt.Sprintf("This machine kept a process waiting for %s, and %s", duration.Seconds(c.stalled(x.first.Call().T, x.to)), late)
 }
 
 // struckServer says what a fault did to a server.
-func (c *counter) struckServer(f *fault) string {
+func (c *analyser) struckServer(f *fault) string {
 	if f.kind.Moves {
 		return "There was " + One(f.kind.Noun)
 	}
@@ -92,7 +92,7 @@ func (c *counter) struckServer(f *fault) string {
 	return server + " " + f.kind.Did
 }
 
-func (c *counter) outcome(x *conflict) string {
+func (c *analyser) outcome(x *conflict) string {
 	if x.wrong == nil {
 		return "No write made the data wrong."
 	}
@@ -100,16 +100,16 @@ func (c *counter) outcome(x *conflict) string {
 	return fmt.Sprintf("%s %s, and %s.", g.Host, c.read(g), c.wrote(x.wrong))
 }
 
-func (c *counter) isCounter() bool { return c.r.Rules.Name == workloads.Default().Name }
+func (c *analyser) isCounter() bool { return c.r.Rules.Name == workloads.Default().Name }
 
-func (c *counter) read(g *facts.Grant) string {
+func (c *analyser) read(g *facts.Grant) string {
 	if !c.isCounter() || len(g.Reads) == 0 || g.Reads[0].Ret == nil {
 		return "read"
 	}
 	return fmt.Sprintf("read %d", g.Reads[0].Ret.Value)
 }
 
-func (c *counter) wrote(e *facts.Entry) string {
+func (c *analyser) wrote(e *facts.Entry) string {
 	if words := c.brokenRule(e.Event); words != "" {
 		return "wrote: " + words
 	}
@@ -117,7 +117,7 @@ func (c *counter) wrote(e *facts.Entry) string {
 }
 
 // lastEntry returns the last operation of a grant that has worked.
-func (c *counter) lastEntry(g *facts.Grant) *facts.Entry {
+func (c *analyser) lastEntry(g *facts.Grant) *facts.Entry {
 	for _, e := range slices.Backward(c.r.Ledger) {
 		if e.Grant == g {
 			return e
@@ -127,7 +127,7 @@ func (c *counter) lastEntry(g *facts.Grant) *facts.Entry {
 }
 
 // stalled returns the longest time that one process has waited for a processor, within a period.
-func (c *counter) stalled(from, to time.Duration) (longest time.Duration) {
+func (c *analyser) stalled(from, to time.Duration) (longest time.Duration) {
 	waits := map[string]time.Duration{}
 	for _, e := range c.r.StallsIn(from+1, to+c.r.Tolerance.StallLag-1) {
 		waits[e.Host+e.Node] += time.Duration(e.Value)

@@ -32,8 +32,8 @@ func (c *Counts) Add(run *Counts) (keep bool) {
 	for _, m := range run.Noted {
 		keep = addByName(&c.Noted, m) || keep
 	}
-	for _, t := range run.Trials {
-		keep = c.addTrials(t) || keep
+	for _, t := range run.Tries {
+		keep = c.addTries(t) || keep
 	}
 	for _, p := range []struct {
 		first **Problem
@@ -88,11 +88,12 @@ func (c *Counts) addNumbers(run *Counts) {
 	c.Runs += run.Runs
 	c.Random = c.Random.plus(run.Random)
 	c.Disturbed += run.Disturbed
+	c.Unchecked += run.Unchecked
 	c.Worked += run.Worked
 	c.Added += run.Added
 	c.Value += run.Value
 	c.Lost += run.Lost
-	c.Tries += run.Tries
+	c.Acquires += run.Acquires
 	c.Handovers += run.Handovers
 	c.Held += run.Held
 	c.Won += run.Won

@@ -34,7 +34,7 @@ type Lane struct {
 // maxMarks limits the marks of one sort in a timeline. The timeline ends before the first grant beyond it.
 const maxMarks = 400
 
-func (c *counter) timeline(x *conflict, holds []facts.Interval) Timeline {
+func (c *analyser) timeline(x *conflict, holds []facts.Interval) Timeline {
 	leaseEnd := c.leaseEnd(x.first, holds[x.first.Index])
 	shown := period{From: x.from, To: max(x.to, leaseEnd)}
 	var band *Band
@@ -55,7 +55,7 @@ func (c *counter) timeline(x *conflict, holds []facts.Interval) Timeline {
 }
 
 // timelineOf shows a period with a margin.
-func (c *counter) timelineOf(p period, holds []facts.Interval) (t Timeline) {
+func (c *analyser) timelineOf(p period, holds []facts.Interval) (t Timeline) {
 	from, to := p.From, p.To
 	margin := max((to-from)/8, 100*time.Millisecond)
 	from, to = max(from-margin, 0), to+margin
@@ -81,7 +81,7 @@ func (c *counter) timelineOf(p period, holds []facts.Interval) (t Timeline) {
 }
 
 // leaseEnd returns the end of the lease that the servers gave, or 0 if it has none or lies far after the hold.
-func (c *counter) leaseEnd(g *facts.Grant, hold facts.Interval) time.Duration {
+func (c *analyser) leaseEnd(g *facts.Grant, hold facts.Interval) time.Duration {
 	end := c.r.LeaseAt(g, hold.End)
 	if end <= hold.StartT || end-hold.EndT > c.r.Tolerance.DeadLease {
 		return 0
@@ -89,7 +89,7 @@ func (c *counter) leaseEnd(g *facts.Grant, hold facts.Interval) time.Duration {
 	return end
 }
 
-func (c *counter) lanes(holds []facts.Interval) (lanes []Lane) {
+func (c *analyser) lanes(holds []facts.Interval) (lanes []Lane) {
 	shared := map[int]bool{}
 	for s, open := range c.r.Admits(holds).Excess {
 		for _, o := range open {

@@ -15,7 +15,7 @@ import (
 
 // leaveOutStagedWork ends a job where a fault stops its holder, or begins to stretch its hold. A holder with its usual
 // work waits for the proof of the fault. That wait is no outage if the servers then take its release.
-func (c *counter) leaveOutStagedWork() {
+func (c *analyser) leaveOutStagedWork() {
 	for _, f := range c.faults {
 		if f.strike().Start == nil {
 			continue
@@ -41,9 +41,9 @@ func isServed(g *facts.Grant, strike *facts.Fault) bool {
 }
 
 // workIn returns the outcome for the work with its numbers, and the longest standstill.
-func (c *counter) workIn(f *fault, end time.Duration) (Trials, period) {
+func (c *analyser) workIn(f *fault, end time.Duration) (Tries, period) {
 	isLast := end == c.end()
-	untested := func(why Reason) Trials { return Trials{Trial: Trial{Work: Untested, Reason: why}} }
+	untested := func(why Reason) Tries { return Tries{Try: Try{Work: Untested, Reason: why}} }
 	switch {
 	case !f.tookEffect():
 		t := untested(NoEffect)
@@ -59,9 +59,9 @@ func (c *counter) workIn(f *fault, end time.Duration) (Trials, period) {
 	longest := slices.MaxFunc(c.meter.Standstills(window), outage.Longer)
 	switch {
 	case c.hasStuckFence(struck, end):
-		return Trials{Trial: Trial{Work: Stuck, StuckFence: true}, Longest: longest.Length()}, longest
+		return Tries{Try: Try{Work: Stuck, StuckFence: true}, Longest: longest.Length()}, longest
 	case isLast && c.ending.isStuck:
-		return Trials{Trial: Trial{Work: Stuck}, Longest: end - c.lastWork()}, period{From: c.lastWork(), To: end}
+		return Tries{Try: Try{Work: Stuck}, Longest: end - c.lastWork()}, period{From: c.lastWork(), To: end}
 	}
 	x := outage.Lasting{Longest: longest}
 	// A late holder may come back as soon as a rival has the lock, so that rival has had no time to write.
@@ -71,7 +71,7 @@ func (c *counter) workIn(f *fault, end time.Duration) (Trials, period) {
 	if f.kind.Lasts() {
 		window = c.lifeOf(f.strike())
 	}
-	t := Trials{Longest: x.Longest.Length(), WorkersDown: x.WorkersDown, Slower: x.Slower}
+	t := Tries{Longest: x.Longest.Length(), WorkersDown: x.WorkersDown, Slower: x.Slower}
 	c.addAbsences(&t, f, window)
 	switch {
 	case x.IsTotal:
@@ -91,7 +91,7 @@ func (c *counter) workIn(f *fault, end time.Duration) (Trials, period) {
 }
 
 // lifeOf returns the time from the start of a fault to its repair.
-func (c *counter) lifeOf(p *facts.Fault) period {
+func (c *analyser) lifeOf(p *facts.Fault) period {
 	if p.Heal != nil {
 		return period{From: p.Start.T, To: p.Heal.T}
 	}
@@ -100,7 +100,7 @@ func (c *counter) lifeOf(p *facts.Fault) period {
 
 // untilRepair measures a fault that we repair. longest is the longest standstill until the work had resumed. It counts
 // only for a fault that is too short to show more.
-func (c *counter) untilRepair(f *fault, longest period) (x outage.Lasting) {
+func (c *analyser) untilRepair(f *fault, longest period) (x outage.Lasting) {
 	for _, p := range f.leadingParts() {
 		if x = c.meter.During(c.lifeOf(p)); x.IsTotal {
 			return x
@@ -114,7 +114,7 @@ func (c *counter) untilRepair(f *fault, longest period) (x outage.Lasting) {
 
 // addAbsences makes the outage of a try last until the last worker had service again. The workers of a lock with votes
 // all wait for the same servers, and their failed tries are mostly split votes.
-func (c *counter) addAbsences(t *Trials, f *fault, window period) {
+func (c *analyser) addAbsences(t *Tries, f *fault, window period) {
 	if f.kind.OfHolder || c.r.Quorum() > 1 {
 		return
 	}
@@ -133,7 +133,7 @@ func (c *counter) addAbsences(t *Trials, f *fault, window period) {
 
 // hasPromptClient reports whether an acquire usually returns at once. With any other client, a long call may only be a
 // wait for a lock that others have.
-func (c *counter) hasPromptClient() bool {
+func (c *analyser) hasPromptClient() bool {
 	var took []time.Duration
 	for _, o := range c.lock.Acquires {
 		if o.Ret != nil && c.isUsual(o) {
@@ -144,16 +144,16 @@ func (c *counter) hasPromptClient() bool {
 	return len(took) > 0 && checker.Quantile(took, 95) < outage.Prompt/10
 }
 
-func (c *counter) hasStuckFence(from, to time.Duration) bool {
+func (c *analyser) hasStuckFence(from, to time.Duration) bool {
 	return slices.ContainsFunc(c.stuckFences, func(e *history.Event) bool { return from <= e.T && e.T <= to })
 }
 
 // hasWorked reports whether a job both began and ended in a period.
-func (c *counter) hasWorked(from, to time.Duration) bool {
+func (c *analyser) hasWorked(from, to time.Duration) bool {
 	return slices.ContainsFunc(c.meter.JobsIn(period{From: from, To: to}), func(job outage.Job) bool { return job.To <= to })
 }
 
-func (c *counter) lastWork() (last time.Duration) {
+func (c *analyser) lastWork() (last time.Duration) {
 	for _, job := range c.meter.Jobs {
 		last = max(last, job.To)
 	}
@@ -162,7 +162,7 @@ func (c *counter) lastWork() (last time.Duration) {
 
 // recovered returns when the first job began after a fault and the hold that it met. After a failover behind one
 // address, each worker must be back, too. It is at most end.
-func (c *counter) recovered(f *fault, end time.Duration) time.Duration {
+func (c *analyser) recovered(f *fault, end time.Duration) time.Duration {
 	if f.kind.Moves {
 		return end
 	}

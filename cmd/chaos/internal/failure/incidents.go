@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // Incidents returns the incidents that get a file each: all kinds in a round of a hammer, or only the given one. Any
@@ -26,7 +27,11 @@ func Incidents(dir, kind string) ([]results.Incident, error) {
 		if err != nil {
 			return nil, err
 		}
-		if all, err = hammer.Incidents(h); err != nil {
+		s, err := scenario.Load(filepath.Join(run.Dir, results.ScenarioFile))
+		if err != nil {
+			return nil, err
+		}
+		if all, err = hammer.IncidentsIn(h, s); err != nil {
 			return nil, err
 		}
 	}

@@ -22,13 +22,12 @@ type Replay struct {
 	Source      string          // the saved run or the file
 	File        *failure.Opened // nil unless the run comes from a failure file
 	RanStranger bool            // the host of that file was started
+	// PrepareControl gets the saved lock ready beside Lock. It is nil in the simulation.
+	PrepareControl func() error
 }
 
 // Again runs a saved scenario with do, and says what has changed.
 func (r *Replay) Again(saved *Saved, do func(runner.Run, io.Writer) error) error {
-	if r.Lock != "" && saved.Manifest.Incident != nil {
-		return r.recheckIncident(saved, do)
-	}
 	if r.Lock != "" {
 		return r.recheck(saved, do)
 	}

@@ -28,7 +28,8 @@ type Saved struct {
 	Manifest results.Manifest
 	Scenario *scenario.Scenario
 
-	repeated *history.History // that of the last repetition
+	original *scenario.Scenario // before its lock was replaced
+	repeated *history.History   // that of the last repetition
 }
 
 // Open reads a run directory. dir may also be a parent directory with only one run.
@@ -49,7 +50,7 @@ func Open(dir string) (*Saved, error) {
 	if m.World == scenario.Remote && isUnseen(dir) {
 		return nil, ErrUnseen
 	}
-	return &Saved{Dir: dir, Manifest: *m, Scenario: sc}, nil
+	return &Saved{Dir: dir, Manifest: *m, Scenario: sc, original: sc}, nil
 }
 
 // ErrUnseen is the error for a run of hammer --redis.
@@ -61,9 +62,10 @@ func isUnseen(dir string) bool {
 	return err == nil && h.Header.Unseen
 }
 
-// run runs the scenario once, writes its history to w, and prints its outcome.
-func (s *Saved) run(out, w io.Writer, do func(runner.Run, io.Writer) error) (*checker.Verdict, error) {
+// run runs the scenario once, writes its history to w, and prints its outcome. It adds later to the saved seed.
+func (s *Saved) run(out, w io.Writer, later int64, do func(runner.Run, io.Writer) error) (*checker.Verdict, error) {
 	m := s.Manifest
+	m.Seed += later
 	logs, err := os.MkdirTemp("", "lockchaos-replay-*")
 	if err != nil {
 		return nil, exit.Harness(err)
@@ -109,7 +111,7 @@ func (s *Saved) repeat(out io.Writer, do func(runner.Run, io.Writer) error) erro
 		return exit.Usage(err)
 	}
 	var now bytes.Buffer
-	v, err := s.run(out, &now, do)
+	v, err := s.run(out, &now, 0, do)
 	if err != nil {
 		return err
 	}

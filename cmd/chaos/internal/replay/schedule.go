@@ -63,7 +63,7 @@ func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 	was, is := r.namesOf(run.Manifest.Search, now)
 	switch {
 	case now.Doubt != "":
-		return exit.With(results.ExitInconclusive, errors.New("inconclusive: "+now.Doubt))
+		return inconclusive(errors.New(now.Doubt))
 	case r.Lock != "":
 		return r.judgeFix(was, is, now, run.Verdict)
 	case was != is:

@@ -11,20 +11,20 @@ import (
 	"lockchaos/internal/toxic"
 )
 
-// Sort is one sort of random fault.
-type Sort struct {
+// Nemesis generates one type of random fault.
+type Nemesis struct {
 	Noun string
-	// Each of these writes one fault. It is nil if the sort does not hit such machines.
+	// Each of these writes one fault. It is nil if the nemesis does not hit such machines.
 	ofWorker, ofServer func(*draft) []spec
 }
 
-// These sorts do not exist in each world.
+// These nemeses do not exist in each world.
 var (
-	WorkerClock = &Sort{Noun: "clock skew of workers", ofWorker: func(d *draft) []spec { return d.skew(spec{Hosts: d.itself()}) }}
-	Toxic       = &Sort{Noun: "toxic of Toxiproxy", ofWorker: (*draft).toxic, ofServer: (*draft).toxic}
+	WorkerClock = &Nemesis{Noun: "clock skew of workers", ofWorker: func(d *draft) []spec { return d.skew(spec{Hosts: d.itself()}) }}
+	Toxic       = &Nemesis{Noun: "toxic of Toxiproxy", ofWorker: (*draft).toxic, ofServer: (*draft).toxic}
 )
 
-var sorts = []*Sort{
+var nemeses = []*Nemesis{
 	{Noun: "partition", ofWorker: (*draft).partition, ofServer: (*draft).isolate},
 	{Noun: "late message", ofWorker: (*draft).lateMessages, ofServer: (*draft).lateMessages},
 	{Noun: "late lock command", ofWorker: (*draft).lateCommand},
@@ -41,10 +41,10 @@ var sorts = []*Sort{
 	{Noun: "clock skew of servers", ofServer: (*draft).serverClock},
 }
 
-// Sorts returns all sorts.
-func Sorts() []*Sort { return slices.Clone(sorts) }
+// Nemeses returns all nemeses.
+func Nemeses() []*Nemesis { return slices.Clone(nemeses) }
 
-// draft is one random fault of one machine while it is written. A machine that cannot have a sort gets a similar
+// draft is one random fault of one machine while it is written. A machine that cannot have a fault gets a similar
 // one, so that all machines fail equally often.
 type draft struct {
 	Machines
@@ -194,7 +194,7 @@ func (d *draft) killWorker() []spec {
 // skew moves a wall clock forward or back, and corrects it at the end of the fault.
 func (d *draft) skew(s spec) []spec {
 	s.Kind = "clock-jump"
-	s.By = duration(oneOf[time.Duration](d.rng, 1, -1) * anyMagnitude(d.rng, d.times.TTL/4, 4*d.times.TTL))
+	s.By = duration(oneOf[time.Duration](d.rng, 1, -1) * logUniform(d.rng, d.times.TTL/4, 4*d.times.TTL))
 	back := s
 	back.By, back.From = -s.By, faults.At(d.at+d.length)
 	d.occupy(d.length)

@@ -54,8 +54,8 @@ const (
 	Interrupted   Reason = "interrupted"
 )
 
-// Trial is the result of one try.
-type Trial struct {
+// Try is the result of one try.
+type Try struct {
 	Kind    string  `json:"kind"`
 	Outcome Outcome `json:"outcome"`
 	// Work is the outcome for the work alone. It differs from Outcome if the try broke, or if its hold hid the outage.
@@ -67,10 +67,10 @@ type Trial struct {
 }
 
 // SeeksTwoHolders reports whether the try gives a second holder the time to appear.
-func (t Trial) SeeksTwoHolders() bool { return t.Hold != Usual || KindNamed(t.Kind).Lasts() }
+func (t Try) SeeksTwoHolders() bool { return t.Hold != Usual || KindNamed(t.Kind).Lasts() }
 
-// trial derives the result of a try. end is the start of the next try, or the end of the run.
-func (c *counter) trial(f *fault, end time.Duration) (Trials, period) {
+// try derives the result of a try. end is the start of the next try, or the end of the run.
+func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
 	t, standstill := c.workIn(f, end)
 	t.Kind, t.Hold, t.Outcome = f.kind.Name, f.hold(), t.Work
 	t.N, t.Run = 1, c.Dir
@@ -91,7 +91,7 @@ func (c *counter) trial(f *fault, end time.Duration) (Trials, period) {
 		t.Detail = ". The work had outlasted its lease, so another worker had the lock already: use a shorter --work, or a longer --ttl"
 	}
 	if t.Reason != "" || isHidden {
-		t = Trials{Trial: t.Trial, N: t.N, Run: t.Run, Detail: t.Detail, Outages: []time.Duration{}}
+		t = Tries{Try: t.Try, N: t.N, Run: t.Run, Detail: t.Detail, Outages: []time.Duration{}}
 		t.Work = Untested
 		return t, period{}
 	}
@@ -100,7 +100,7 @@ func (c *counter) trial(f *fault, end time.Duration) (Trials, period) {
 }
 
 // followsOverrun reports whether the last release before a fault came after the end of its lease.
-func (c *counter) followsOverrun(f *fault) bool {
+func (c *analyser) followsOverrun(f *fault) bool {
 	for _, o := range slices.Backward(c.r.Ops) {
 		if o.Call.Do == history.Release && o.Ret != nil && o.Ret.Seq < f.start().Seq {
 			return o.Result() == history.Gone
@@ -111,13 +111,13 @@ func (c *counter) followsOverrun(f *fault) bool {
 
 // hidesOutage reports whether a stretched hold may have kept workers waiting who would otherwise have met the fault. In
 // a round of its own, a try shows its outage if the hold kept nobody out, or if workers never came back.
-func (c *counter) hidesOutage(f *fault) bool {
+func (c *analyser) hidesOutage(f *fault) bool {
 	neverCameBack := slices.ContainsFunc(c.away, func(a Absence) bool { return a.Never })
 	return f.hold() == Stretched && !(f.kind.Alone && (f.broke || neverCameBack))
 }
 
 // doubtAbout says why a try without two holders is no evidence, or returns "".
-func (c *counter) doubtAbout(f *fault, work Outcome, standstill period) Reason {
+func (c *analyser) doubtAbout(f *fault, work Outcome, standstill period) Reason {
 	g := f.holder(c.lock.Grants)
 	switch {
 	case g == nil, !c.r.ByClaims() && g.Won == 0 && !c.r.Fleeting(g):
@@ -150,7 +150,7 @@ func (c *counter) doubtAbout(f *fault, work Outcome, standstill period) Reason {
 
 // wasLostAfterHold reports whether a rival got the lock within the lease of a holder, whose release had reached no
 // server. A longer hold would have met that rival.
-func (c *counter) wasLostAfterHold(g *facts.Grant) bool {
+func (c *analyser) wasLostAfterHold(g *facts.Grant) bool {
 	next := slices.Index(c.lock.Grants, g) + 1
 	if next == len(c.lock.Grants) || g.Released() || g.Session() || c.r.ByClaims() {
 		return false
@@ -160,7 +160,7 @@ func (c *counter) wasLostAfterHold(g *facts.Grant) bool {
 }
 
 // worksWithoutServer reports whether workers took turns while the only server of the lock was dead or hung.
-func (c *counter) worksWithoutServer() bool {
+func (c *analyser) worksWithoutServer() bool {
 	return c.HasOneServer && slices.ContainsFunc(c.faults, func(f *fault) bool {
 		strike := f.strike()
 		tookTheServer := f.kind.Replaces && f.tookEffect() && strike.Heal != nil && strike.Does(history.EndsNode, history.StopsNode)
@@ -169,7 +169,7 @@ func (c *counter) worksWithoutServer() bool {
 }
 
 // wasHeard reports whether a server answered a rival between a time and the end of a hold: with a vote, or a refusal.
-func (c *counter) wasHeard(holder *facts.Grant, from time.Duration) bool {
+func (c *analyser) wasHeard(holder *facts.Grant, from time.Duration) bool {
 	to := c.holds[holder.Index].EndT
 	isVote := func(t *facts.Tenure) bool {
 		return t.Set.Host != "" && t.Set.Host != holder.Host && from < t.Set.T && t.Set.T < to
@@ -179,7 +179,7 @@ func (c *counter) wasHeard(holder *facts.Grant, from time.Duration) bool {
 }
 
 // rivalsIn returns the acquires of rivals that were under way in a period. A worker that never gets the lock is no rival.
-func (c *counter) rivalsIn(in period, holder string) (all []*facts.Op) {
+func (c *analyser) rivalsIn(in period, holder string) (all []*facts.Op) {
 	for _, o := range c.lock.Acquires {
 		isUnderWay := o.Call.T < in.To && (o.Ret == nil || o.Ret.T > in.From)
 		if isUnderWay && o.Call.Host != holder && c.lastGrant[o.Call.Host] != nil {
@@ -189,11 +189,11 @@ func (c *counter) rivalsIn(in period, holder string) (all []*facts.Op) {
 	return all
 }
 
-func (c *counter) hasSlowRivals() bool { return c.usualHandover() > c.ttl()/2 }
+func (c *analyser) hasSlowRivals() bool { return c.usualHandover() > c.ttl()/2 }
 
 // usualHandover returns the median time for which the lock was free before a rival took it. A rival that needs long
 // for a free lock would also miss a lost one.
-func (c *counter) usualHandover() time.Duration {
+func (c *analyser) usualHandover() time.Duration {
 	var free []time.Duration
 	var missed []period // while one worker took the lock again and again
 	wanted := c.firstTries()
@@ -220,7 +220,7 @@ func (c *counter) usualHandover() time.Duration {
 }
 
 // firstTries returns for each successful acquire when its worker began to ask, after its last grant.
-func (c *counter) firstTries() map[*facts.Op]time.Duration {
+func (c *analyser) firstTries() map[*facts.Op]time.Duration {
 	all, asking := map[*facts.Op]time.Duration{}, map[string]time.Duration{}
 	for _, o := range c.lock.Acquires {
 		if _, isAsking := asking[o.Call.Host]; !isAsking {
@@ -235,7 +235,7 @@ func (c *counter) firstTries() map[*facts.Op]time.Duration {
 }
 
 // tries yields each try that began, with the start of the next one or the end of the run.
-func (c *counter) tries(yield func(*fault, time.Duration) bool) {
+func (c *analyser) tries(yield func(*fault, time.Duration) bool) {
 	begun := slices.DeleteFunc(slices.Clone(c.faults), func(f *fault) bool { return !f.wasTried() })
 	for i, f := range begun {
 		end := c.end()
@@ -248,12 +248,12 @@ func (c *counter) tries(yield func(*fault, time.Duration) bool) {
 	}
 }
 
-// countTrials adds the result of each try, and marks in the plot where the work stood still.
-func (c *counter) countTrials(n *Counts) {
+// countTries adds the result of each try, and marks in the plot where the work stood still.
+func (c *analyser) countTries(n *Counts) {
 	for f, end := range c.tries {
-		t, standstill := c.trial(f, end)
-		n.addTrials(t)
-		n.LastTry = Try{f.try, t.Trial}
+		t, standstill := c.try(f, end)
+		n.addTries(t)
+		n.LastTry = NumberedTry{f.try, t.Try}
 		if t.Work == Down || t.Work == Stuck {
 			n.Plot.Standstills = append(n.Plot.Standstills, Standstill{t.Work, standstill.From, standstill.To})
 		}
@@ -267,8 +267,8 @@ func (c *counter) countTrials(n *Counts) {
 	}
 }
 
-// Try is a trial with its number in the scenario.
-type Try struct {
+// NumberedTry is a try with its number in the scenario.
+type NumberedTry struct {
 	Number int
-	Trial
+	Try
 }

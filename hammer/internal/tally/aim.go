@@ -1,0 +1,102 @@
+package tally
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/cluster"
+	"lockchaos/faults"
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/history"
+	"lockchaos/locks"
+	"lockchaos/results"
+	"lockchaos/scenario"
+)
+
+// This file finds the faults behind an incident, so that they can meet another lock.
+
+// Aim returns the kind of the staged fault behind an incident. If chance has made it, Aim returns a scenario in which the
+// faults around it wait for a holder. Without such faults, it returns neither.
+func Aim(h *history.History, s *scenario.Scenario, x results.Incident) (staged string, aimed *scenario.Scenario, err error) {
+	c, err := newAnalyser(RunOf(h, s))
+	if err != nil {
+		return "", nil, err
+	}
+	g := c.firstHolderOf(x)
+	if g == nil {
+		return "", nil, nil
+	}
+	near := c.faultsBetween(g.Call().T, x.To)
+	switch {
+	case len(near) == 0:
+		return "", nil, nil
+	case !c.isRandom:
+		return near[len(near)-1].kind.Name, nil, nil
+	}
+	short := *s
+	short.Workload.For, short.Faults = 0, c.aimAt(g, near, s.Faults)
+	return "", &short, nil
+}
+
+// firstHolderOf returns the earliest grant of a mistake, or else the one with which an incident began.
+func (c *analyser) firstHolderOf(x results.Incident) (first *facts.Grant) {
+	for _, f := range c.Verdict.Findings {
+		if nameOf(f) == x.Kind && f.At == x.From && len(f.Grants) > 0 {
+			return c.r.ByGrant[slices.Min(f.Grants)]
+		}
+	}
+	for _, g := range c.lock.Grants {
+		if g.Got() <= x.From {
+			first = g
+		}
+	}
+	return first
+}
+
+// aimAt gives any holder the faults that g has met. A fault that began before its grant only keeps its distance.
+func (c *analyser) aimAt(g *facts.Grant, near []*fault, all []faults.Spec) (specs []faults.Spec) {
+	const warmUp = 300 * time.Millisecond
+	shift := g.Got() - warmUp
+	for _, f := range near {
+		shift = min(shift, f.start().T-warmUp)
+		for i, s := range all {
+			if part := slices.IndexFunc(f.parts, func(p *facts.Fault) bool { return p.ID == fmt.Sprint("f", i+1) && p.Start != nil }); part >= 0 {
+				s.From, s.AwaitWrite, s.Try = faults.At(f.parts[part].Start.T), 0, 1
+				specs = append(specs, s)
+			}
+		}
+	}
+	delaysWrite := func(s faults.Spec) bool {
+		return s.From.At >= g.Got() && slices.Equal(s.Hosts, []string{g.Host}) && (s.Kind == "pause-host" || slices.Contains(s.Nodes, cluster.Resource))
+	}
+	isLate := slices.ContainsFunc(specs, delaysWrite)
+	for i, s := range specs {
+		aimed, after := &specs[i], s.From.At-g.Got()
+		step := faults.Point{Host: faults.Holder, Do: history.Write, Before: true, Nth: 1}
+		switch {
+		case delaysWrite(s):
+		case isLate || after < 0: // faults that wait for different steps would take turns
+			aimed.From = faults.At((s.From.At - shift).Round(time.Microsecond))
+			continue
+		default:
+			step.Do, step.Before = history.Read, false
+			aimed.After = locks.Duration(after.Round(time.Microsecond))
+			aimed.Work = locks.Duration(plan.Times{TTL: c.ttl()}.Hold())
+		}
+		aimed.From = faults.On(step).StartingAt((g.Got() - shift).Round(time.Millisecond))
+		aimed.Hosts = asHolder(s.Hosts, g.Host)
+		if c.r.FailsOver() && s.By == 0 { // a clock must be set back on the same server
+			aimed.Nodes = asHolder(s.Nodes, nodeOf(g))
+		}
+	}
+	return specs
+}
+
+func asHolder(names []string, holder string) []string {
+	if slices.Equal(names, []string{holder}) {
+		return []string{faults.Holder}
+	}
+	return names
+}
