@@ -503,7 +503,9 @@ func TestOtherWorkloadsMeetEachFault(t *testing.T) {
 func TestALockWithoutTokensGetsAVersion(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, options(4*time.Second, "pause,crash", "redsync-single"), nil)
-	expect(t, c, results.ExitExpected, "No dead server: --for leaves no time.")
+	expect(t, c, results.ExitInconclusive, "a fault that you named never ran", "Use --for 14s.")
+	long, _ := simulated(t, options(14*time.Second, "pause,crash", "redsync-single"), nil)
+	expect(t, long, results.ExitExpected, "a server dies")
 	if row := c.result.Rows[1]; row.Guard != "version" || row.Label != "version" || row.Refused != 1 || row.Lost != 0 {
 		t.Errorf("%s", said(t, c))
 	}

@@ -60,17 +60,27 @@ func (v *Verdict) Find(kind string) *results.Incident {
 	return nil
 }
 
-// Aim returns the kind of the staged fault behind an incident, or "" if chance has made it. It may then return a short
-// scenario in which the faults around the incident wait for a holder.
-func (v *Verdict) Aim(x results.Incident) (staged string, aimed *scenario.Scenario, err error) {
+// Aim returns the kind of the staged fault behind an incident, or "" if chance has made it. It may then return short
+// scenarios whose faults wait for a holder: those around the incident, and for a bug also a pause. Another client may
+// have the same bug, but lose its connection to the saved faults before it can show that.
+func (v *Verdict) Aim(x results.Incident) (staged string, aimed []*scenario.Scenario, err error) {
 	if plan.Find(x.Kind) != nil || x.Kind == NeverBack {
 		return x.Kind, nil, nil
 	}
-	staged, aimed, err = tally.Aim(v.history, v.scenario, x)
-	if aimed != nil {
-		aimed, _ = asSaved(aimed) // if these faults cannot wait for a holder, the saved ones must do
+	staged, near, err := tally.Aim(v.history, v.scenario, x)
+	if near == nil {
+		return staged, nil, err
 	}
-	return staged, aimed, err
+	candidates := []*scenario.Scenario{near, near}
+	if slices.Contains(v.Bugs, x.Kind) {
+		candidates = append(candidates, tally.WithPausedHolder(v.scenario))
+	}
+	for _, s := range candidates {
+		if s, err := asSaved(s); err == nil { // some faults cannot wait for a holder
+			aimed = append(aimed, s)
+		}
+	}
+	return "", aimed, nil
 }
 
 // Lacks says why the round cannot show whether a kind of incident is gone, or returns "".

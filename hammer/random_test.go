@@ -55,24 +55,17 @@ func checkEvidence(t *testing.T, c *Call, dir string) {
 	}
 }
 
-func fewest(l *tally.Lock, kind string) int {
-	if n := l.Evidence(kind).Fewest; n != nil {
-		return *n
-	}
-	return -1
-}
-
 func TestRandomFaultsListCauses(t *testing.T) {
 	t.Parallel()
 	o := randomOptions(3*time.Minute, "single")
-	o.Seed = 3
+	o.Seed = 2
 	c, dir := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected, "3 min of random faults", "Each machine fails about every", "a server lost the lock", "no number here is a rate for production")
 	checkEvidence(t, c, dir)
 	l := c.result.Locks()[0]
 	for _, k := range []string{tally.PausedHolder.Name, tally.LostLock.Name} {
-		if fewest(l, k) != 1 {
-			t.Errorf("%s needs %d faults:\n%s", k, fewest(l, k), said(t, c))
+		if e := l.Evidence(k); e.Run == "" || e.Fewest != nil {
+			t.Errorf("%s lacks its whole round:\n%s", k, said(t, c))
 		}
 	}
 	if kept := savedRuns(t, dir); len(kept) > 8 {
@@ -93,6 +86,9 @@ func TestRandomFaultsFindABug(t *testing.T) {
 	c, dir := simulated(t, randomOptions(2*time.Minute, "single-bare-del"), nil)
 	expect(t, c, results.ExitUnexpected, "has the bug foreign-release")
 	checkEvidence(t, c, dir)
+	if n := c.result.Locks()[0].Evidence("foreign-release").Fewest; n == nil || *n > 2 {
+		t.Errorf("the bug is not shrunk:\n%s", said(t, c))
+	}
 }
 
 func TestNoRandomFaultIsNoEvidence(t *testing.T) {

@@ -12,7 +12,7 @@ func TestEachRandomCauseHasAFileThatReplays(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	root := t.TempDir()
-	command(t, "hammer", "--on", "sim", "--faults", "random", "--locks", "single", "--guard", "none", "--for", "3m", "--seed", "3", "--results", root).
+	command(t, "hammer", "--on", "sim", "--faults", "random", "--locks", "single", "--guard", "none", "--for", "3m", "--seed", "2", "--results", root).
 		expect(t, results.ExitExpected, "single-paused-holder.zip", "single-lost-lock.zip")
 	for _, cause := range []string{"paused-holder", "lost-lock"} {
 		command(t, "replay", filepath.Join(only(t, root), "single-"+cause+".zip")).

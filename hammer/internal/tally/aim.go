@@ -40,6 +40,21 @@ func Aim(h *history.History, s *scenario.Scenario, x results.Incident) (staged s
 	return "", &short, nil
 }
 
+// WithPausedHolder returns a short scenario whose only fault lets a holder outlast its lease.
+func WithPausedHolder(s *scenario.Scenario) *scenario.Scenario {
+	short := *s
+	beforeWrite := faults.On(faults.Point{Host: faults.Holder, Do: history.Write, Before: true, Nth: 1})
+	short.Workload.For = 0
+	short.Faults = []faults.Spec{{
+		Kind: "pause-host", Hosts: []string{faults.Holder}, From: beforeWrite.StartingAt(warmUp), For: s.Lock.TTL * 3 / 2,
+		Optional: true, Row: plan.Random.Name, Try: 1,
+	}}
+	return &short
+}
+
+// warmUp lets each worker begin before the first fault.
+const warmUp = 300 * time.Millisecond
+
 // firstHolderOf returns the earliest grant of a mistake, or else the one with which an incident began.
 func (c *analyser) firstHolderOf(x results.Incident) (first *facts.Grant) {
 	for _, f := range c.Verdict.Findings {
@@ -57,7 +72,6 @@ func (c *analyser) firstHolderOf(x results.Incident) (first *facts.Grant) {
 
 // aimAt gives any holder the faults that g has met. A fault that began before its grant only keeps its distance.
 func (c *analyser) aimAt(g *facts.Grant, near []*fault, all []faults.Spec) (specs []faults.Spec) {
-	const warmUp = 300 * time.Millisecond
 	shift := g.Got() - warmUp
 	for _, f := range near {
 		shift = min(shift, f.start().T-warmUp)

@@ -100,21 +100,25 @@ func (c *analyser) findStarvation() (x ending) {
 		return x
 	}
 	const suspicious, certain = 4, 10
-	taken, end := c.takenTimes(), c.workEnd()
-	since, longest := map[string]time.Duration{}, outage.Prompt/2
+	taken, longest := c.takenTimes(), outage.Prompt/2
+	waits := map[string]period{}
 	for _, o := range c.lock.Acquires {
-		worker := o.Call.Host
-		if _, isWaiting := since[worker]; !isWaiting {
-			since[worker] = o.Call.T
+		wait, isWaiting := waits[o.Call.Host]
+		if !isWaiting {
+			wait = period{From: o.Call.T, To: o.Call.T}
 		}
+		longest = max(longest, c.meter.Asked(o)-wait.To) // the pause between two tries
+		wait.To = cmp.Or(o.Ret, o.Call).T
+		waits[o.Call.Host] = wait
 		if o.Result() == history.OK {
-			longest = max(longest, taken.outside(since[worker], o.Ret.T))
-			delete(since, worker)
+			longest = max(longest, taken.outside(wait.From, wait.To))
+			delete(waits, o.Call.Host)
 		}
 	}
 	var unlucky []string
-	for _, worker := range slices.SortedFunc(maps.Keys(since), byNumber) {
-		free := taken.outside(since[worker], end) - c.stalled(since[worker], end)
+	for _, worker := range slices.SortedFunc(maps.Keys(waits), byNumber) {
+		wait := waits[worker]
+		free := taken.outside(wait.From, wait.To) - c.stalled(wait.From, wait.To)
 		if free > certain*longest {
 			x.waiting = append(x.waiting, worker)
 		} else if free > suspicious*longest {

@@ -26,14 +26,14 @@ func neverReleases(n int, stalls ...int) string {
 	return strings.Join(lines, "\n")
 }
 
-func TestAStallExcusesOnlyWhatHappenedNearIt(t *testing.T) {
+func TestABusyMachineLeavesOnlyADoubt(t *testing.T) {
 	for _, c := range []struct {
 		name, history string
 		accept        []string
 		code          int
 	}{
 		{"a calm machine", neverReleases(1), nil, results.ExitUnexpected},
-		{"a stall at another time", neverReleases(1, 3000), nil, results.ExitUnexpected},
+		{"a stall at another time", neverReleases(1, 3000), nil, results.ExitInconclusive},
 		{"a stall at that time", neverReleases(1, 1100), nil, results.ExitExpected},
 		{"a stall at each of three times", neverReleases(3, 1100, 2100, 3100), nil, results.ExitInconclusive},
 		{"the same, accepted", neverReleases(3, 1100, 2100, 3100), []string{checker.Orphan}, results.ExitExpected},

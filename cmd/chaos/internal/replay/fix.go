@@ -34,7 +34,7 @@ type fix struct {
 	// byChance is set if no fault is aimed at the failure. A run without it then proves nothing, unless the saved lock
 	// fails in such runs.
 	byChance bool
-	aimed    *scenario.Scenario // raises that chance; may be nil
+	aimed    []*scenario.Scenario // raise that chance, and take turns with the saved one
 	isBug    bool
 }
 
@@ -127,8 +127,8 @@ func (x *fix) control(passed, most int, risk float64) error {
 // try does run number i with a lock, or with the saved one if that is "". Run 0 has the saved faults and seed.
 func (x *fix) try(i int, lock string) (sighting, error) {
 	s, out := x.saved.original, x.Out
-	if x.aimed != nil && i%4 != 0 {
-		s = x.aimed
+	if turn := i % (len(x.aimed) + 1); turn > 0 {
+		s = x.aimed[turn-1]
 	}
 	if lock != "" {
 		var err error
