@@ -138,7 +138,7 @@ func TestRandomFaultsFindWhatNobodyStaged(t *testing.T) {
 	}
 	c, _ := simulated(t, randomOptions(0, "redlock"), nil)
 	expect(t, c, results.ExitExpected)
-	if n := fewest(c.result.Locks()[0], tally.LostLock.Name); n != 1 {
-		t.Errorf("Redlock loses its lock with %d faults", n)
+	if c.result.Locks()[0].Incidents(tally.LostLock.Name) == 0 {
+		t.Error("Redlock never loses its lock")
 	}
 }

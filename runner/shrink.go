@@ -45,7 +45,7 @@ type Shrinker struct {
 	allowInconclusive bool          // the first run was inconclusive
 	seed              int64
 	last              Seed
-	shown             []SeedFinding // the findings or the incidents of last
+	incidents         []SeedFinding // of last
 	// failed has the hashes of scenario files that did not reproduce the finding with any seed. The
 	// search often produces the same file again.
 	failed map[[sha256.Size]byte]bool
@@ -87,7 +87,8 @@ func (k *Shrinker) Shrink(ctx context.Context, s *scenario.Scenario) error {
 		return fmt.Errorf("%w: %s", ErrNotReproduced, k.Kind)
 	}
 	k.allowInconclusive, k.firstKinds = k.last.Outcome == checker.Inconclusive, safety(k.last)
-	k.foundAt = k.shown[slices.IndexFunc(k.shown, k.wanted)].at
+	shown := k.shownBy(k.last)
+	k.foundAt = shown[slices.IndexFunc(shown, k.wanted)].at
 	k.best = first
 	k.withoutTimeLimit()
 	k.oneFault()
@@ -173,11 +174,8 @@ func (k *Shrinker) reproducesWith(s *scenario.Scenario, seed int64) bool {
 	if k.mustStop() {
 		return false
 	}
-	k.shown = nil
+	k.incidents = nil
 	k.last = runSeed(k.Bubble, k.World, s, k.Guard, seed, k.noteIncidents)
-	if k.Incidents == nil {
-		k.shown = k.last.Findings
-	}
 	if standstill.In(k.last.Error) {
 		k.stop(errors.New(k.last.Error))
 	}
@@ -196,13 +194,20 @@ func (k *Shrinker) noteIncidents(h *history.History, s *scenario.Scenario) {
 	}
 	all, _ := k.Incidents(h, s) // a run that cannot be judged shows nothing
 	for _, x := range all {
-		k.shown = append(k.shown, SeedFinding{Kind: x.Kind, at: x.To})
+		k.incidents = append(k.incidents, SeedFinding{Kind: x.Kind, at: x.To})
 	}
+}
+
+func (k *Shrinker) shownBy(last Seed) []SeedFinding {
+	if k.Incidents != nil {
+		return k.incidents
+	}
+	return last.Findings
 }
 
 // same reports whether a run has the finding, and no safety finding that the first run did not have.
 func (k *Shrinker) same(s Seed) bool {
-	there := slices.ContainsFunc(k.shown, k.wanted)
+	there := slices.ContainsFunc(k.shownBy(s), k.wanted)
 	if k.firstKinds == nil { // this is the first run
 		return there
 	}

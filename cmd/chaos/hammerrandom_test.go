@@ -18,6 +18,21 @@ func TestEachRandomCauseHasAFileThatReplays(t *testing.T) {
 		command(t, "replay", filepath.Join(only(t, root), "single-"+cause+".zip")).
 			expect(t, 0, "the history is identical", "the saved failure ("+cause+") happened again")
 	}
+	whole := filepath.Join(only(t, root), "single-lost-lock.zip")
+	command(t, "shrink", whole).expect(t, 0, "single-lost-lock-shrunk.zip")
+	small := filepath.Join(only(t, root), "single-lost-lock-shrunk.zip")
+	command(t, "replay", small).expect(t, 0, "the saved failure (lost-lock) happened again")
+	for _, file := range []string{whole, small} {
+		command(t, "replay", file, "--lock", "redsync-single").expect(t, results.ExitUnexpected, "STILL THERE")
+	}
+}
+
+func TestAFileWithoutFaultsChecksAFix(t *testing.T) {
+	t.Parallel()
+	file := failureFile(t, "foreign-release", []string{"--faults", "random", "--for", "15s", "--guard", "none", "--locks", "single-bare-del", "--work", "800ms-1300ms"})
+	command(t, "replay", file).expect(t, 0, "happened again")
+	command(t, "replay", file, "--lock", "single-bare-del").expect(t, results.ExitUnexpected, "STILL THERE")
+	command(t, "replay", file, "--lock", "single").expect(t, 0, "as a control", "The bug is gone")
 }
 
 func TestRandomFaultsRefuseFlagsThatDoNotFit(t *testing.T) {

@@ -180,7 +180,7 @@ func root() *cobra.Command {
 	}
 	group("Compare locks under faults", hammerCommand(), versusCommand())
 	group("Judge your own risk", adviseCommand(), oddsCommand(), pausesCommand())
-	group("Test a lock", initCommand(), exploreCommand(), refusingFailureFiles(runCommand()), listCommand(), lintCommand(), withLatest(replayCommand()), refusingFailureFiles(withLatest(shrinkCommand())))
+	group("Test a lock", initCommand(), exploreCommand(), refusingFailureFiles(runCommand()), listCommand(), lintCommand(), withLatest(replayCommand()), withLatest(shrinkCommand()))
 	group("Test an application", appCommand(), watchCommand(), inventoryCommand())
 	group("Read results", withLatest(reportCommand()), withFailureFiles(compareCommand()), withFailureFiles(withLatest(checkCommand())),
 		refusingFailureFiles(withLatest(mergeCommand())), serveCommand(), cleanCommand())

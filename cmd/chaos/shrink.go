@@ -162,11 +162,11 @@ func (s *shrinking) save(f runner.Shrunk, cut bool) error {
 		fmt.Fprintf(s.out, "stopped at the limit of %d runs: --runs allows more\n", s.k.Budget)
 	}
 	was := s.saved.Scenario
-	fmt.Fprintf(s.out, "%s: %d of %d faults and %d of %d workers are left after %d runs\n\n%s\n",
-		s.k.Kind, len(small.Faults), len(was.Faults), small.Hosts, was.Hosts, f.Runs, strings.TrimRight(clean.Text(string(small.Source)), "\n"))
+	fmt.Fprintf(s.out, "%s: %d of %d faults and %d of %d workers are left after %d runs\n", s.k.Kind, len(small.Faults), len(was.Faults), small.Hosts, was.Hosts, f.Runs)
 	if s.file != "" {
 		return s.saveFailure(small, f.Seed)
 	}
+	fmt.Fprintf(s.out, "\n%s\n", strings.TrimRight(clean.Text(string(small.Source)), "\n"))
 	if err := results.SaveBytes(s.saved.Dir, hostcmd.ShrunkFile, small.Source); err != nil {
 		return exit.Harness(err)
 	}
