@@ -113,7 +113,7 @@ func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter 
 
 // experiment returns one round for one lock, as a file would give it.
 func (c *Call) experiment(l *lock, r round, name string, guards ...string) (*scenario.Scenario, error) {
-	return asSaved(c.unsaved(l, r, name, guards))
+	return c.unsaved(l, r, name, guards).AsSaved()
 }
 
 func (c *Call) unsaved(l *lock, r round, name string, guards []string) *scenario.Scenario {

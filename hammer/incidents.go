@@ -68,7 +68,7 @@ func (v *Verdict) Aim(x results.Incident) (staged string, aimed *scenario.Scenar
 	}
 	staged, aimed, err = tally.Aim(v.history, v.scenario, x)
 	if aimed != nil {
-		aimed, _ = asSaved(aimed) // if these faults cannot wait for a holder, the saved ones must do
+		aimed, _ = aimed.AsSaved() // if these faults cannot wait for a holder, the saved ones must do
 	}
 	return staged, aimed, err
 }

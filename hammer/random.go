@@ -168,7 +168,7 @@ func (c *Call) keepSimulated(ctx context.Context, batch runner.Batch, jobs []*jo
 func (c *Call) assignQuickly(j *job) error {
 	s := c.unsaved(j.lock, j.round, "hammer", []string{j.row.Guard})
 	s.Faults = nil
-	s, err := asSaved(s)
+	s, err := s.AsSaved()
 	if err != nil {
 		return err
 	}
@@ -179,7 +179,7 @@ func (c *Call) assignQuickly(j *job) error {
 
 // repeatOnDisk saves a simulated job with its page.
 func (j *job) repeatOnDisk(ctx context.Context, batch runner.Batch) (err error) {
-	if j.scenario, err = asSaved(j.scenario); err != nil {
+	if j.scenario, err = j.scenario.AsSaved(); err != nil {
 		return err
 	}
 	return errors.Join(runAndCheck(ctx, batch, []*job{j}), j.savePage(batch.Dir))

@@ -1,11 +1,8 @@
 package hammer
 
 import (
-	"fmt"
 	"slices"
 	"time"
-
-	"github.com/goccy/go-yaml"
 
 	"lockchaos/checker"
 	"lockchaos/faults"
@@ -121,20 +118,6 @@ func (c *Call) damages() []string {
 		}
 	}
 	return all
-}
-
-// asSaved writes and reads a scenario, so that a run gets exactly what its replay will get.
-func asSaved(s *scenario.Scenario) (*scenario.Scenario, error) {
-	source, err := yaml.Marshal(s)
-	if err != nil {
-		return nil, fmt.Errorf("write the scenario %s: %w", s.Name, err)
-	}
-	parsed, err := scenario.Parse(source, s.Name)
-	if err != nil {
-		return nil, err
-	}
-	parsed.File = ""
-	return parsed, nil
 }
 
 // shortestTry is the least time that redsync gets for one try. By default it gets a twentieth of the lease, which is

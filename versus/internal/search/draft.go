@@ -2,13 +2,10 @@ package search
 
 import (
 	"cmp"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/goccy/go-yaml"
 
 	"lockchaos/checker"
 	"lockchaos/faults"
@@ -303,14 +300,5 @@ func (d *draft) finishUnsaved() (*scenario.Scenario, error) {
 // finish returns the scenario as a file would give it.
 func (d *draft) finish() (*scenario.Scenario, error) {
 	d.expect()
-	source, err := yaml.Marshal(&d.Scenario)
-	if err != nil {
-		return nil, fmt.Errorf("write the scenario %s: %w", d.Name, err)
-	}
-	s, err := scenario.Parse(source, d.Name)
-	if err != nil {
-		return nil, err
-	}
-	s.File = ""
-	return s, nil
+	return d.AsSaved()
 }
