@@ -58,7 +58,7 @@ func shrink(ctx context.Context, batch runner.Batch, l *lock, e *tally.Evidence)
 	}
 	k := &runner.Shrinker{
 		Bubble: batch.Around, World: batch.World, Guard: m.Guard, Seed: m.Seed, Seeds: 5, Kind: e.Kind, Budget: 400,
-		Tried: func(int, *scenario.Scenario) {}, Incidents: IncidentsIn,
+		Incidents: IncidentsIn,
 	}
 	err = k.Shrink(ctx, whole)
 	found := k.Found()

@@ -139,12 +139,12 @@ func (c *Call) dropKindsWithoutTarget() error {
 	asked := c.kinds
 	c.kinds = c.kindsWhere(c.hasTarget)
 	if len(asked) > 0 && len(c.kinds) == 0 {
-		return input.BadValue("faults", "%s: it needs %s", asked[0].Name, asked[0].Needs())
+		return input.BadValue("faults", "%s: it needs %s", asked[0].Name, asked[0].Needs)
 	}
 	for _, l := range c.locks {
 		hasRun := c.hasSharedRounds() || slices.ContainsFunc(c.kinds, func(k *plan.Kind) bool { return k.AppliesTo(l.target()) })
 		if !hasRun {
-			return input.BadValue("faults", "%s: it needs %s. The lock %s has none", c.kinds[0].Name, c.kinds[0].Needs(), l.Text)
+			return input.BadValue("faults", "%s: it needs %s. The lock %s has none", c.kinds[0].Name, c.kinds[0].Needs, l.Text)
 		}
 	}
 	return nil

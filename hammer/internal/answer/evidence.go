@@ -125,7 +125,7 @@ func decidingTry(tries tally.Cell) tally.Tries {
 
 func (w *witness) record(run string) *tally.Record {
 	if run != w.openRun {
-		w.open, w.openRun = w.r.Open(w.dir, run, w.lock), run
+		w.open, w.openRun = w.r.Open(w.dir, run), run
 	}
 	return w.open
 }

@@ -282,9 +282,6 @@ func (t table) speed() line {
 
 // writeCounts has the counts that the table leaves out.
 func (t table) writeCounts() (all []line) {
-	if !t.hasFaults() {
-		return nil
-	}
 	for _, g := range t.guards() {
 		all = append(all, t.guardLine(0, "Wrong writes "+withGuard(g), g, func(row *tally.Row) cell {
 			return cell{Text: fmt.Sprintf("%d of %d", row.WrongWrites, row.Added)}

@@ -59,13 +59,8 @@ func writes(r *tally.Result) string {
 func capital(words string) string { return strings.ToUpper(words[:1]) + words[1:] }
 
 // locksOf returns the locks that have a row which fits.
-func locksOf(r *tally.Result, fits func(*tally.Row) bool) (names []string) {
-	for _, l := range r.Locks() {
-		if slices.ContainsFunc(l.Rows, fits) {
-			names = append(names, l.Name)
-		}
-	}
-	return names
+func locksOf(r *tally.Result, fits func(*tally.Row) bool) []string {
+	return names(r.Locks(), func(l *tally.Lock) bool { return slices.ContainsFunc(l.Rows, fits) })
 }
 
 func nameOf(row *tally.Row) string { return row.Lock + " " + withGuard(row) }

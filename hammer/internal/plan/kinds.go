@@ -8,9 +8,9 @@ import (
 // Kind is one kind of fault, and one row of the answer. It consists of one or more faults of a scenario.
 type Kind struct {
 	Name string // as in --faults
-	// Row labels it in the table. Noun and Nouns name it in a sentence, and Did says what the server did.
-	Row, Noun, Nouns, Did string
-	About                 string
+	// Row labels it in the table. Noun names it in a sentence, and Did says what the server did.
+	Row, Noun, Did string
+	About          string
 	// Default is set if a hammer has this kind unless the user chooses others.
 	Default bool
 	// OfHolder is set if the kind keeps one holder from finishing its work. The other kinds hit servers.
@@ -25,8 +25,9 @@ type Kind struct {
 	Moves bool
 	// Alone is set if each try needs new servers, and so a round of its own.
 	Alone bool
+	// Needs says which locks the kind applies to.
+	Needs string
 
-	needs     string // describes the locks for which appliesTo holds
 	appliesTo func(Target) bool
 	size      func(Times) (least, most time.Duration)
 	lasts     func(Fault, Times) time.Duration // from its first step to the end of the fault and of the hold
@@ -36,33 +37,33 @@ type Kind struct {
 // The kinds.
 var (
 	Pause = &Kind{
-		Name: "pause", Row: "the holder is paused", Noun: "pause", Nouns: "pauses", Default: true, OfHolder: true, Repaired: true,
+		Name: "pause", Row: "the holder is paused", Noun: "pause", Default: true, OfHolder: true, Repaired: true,
 		About: "The holder stops after it has checked its lease, for longer than the lease.",
 		size:  beyondLease, lasts: itsSize, specs: pause,
 	}
 	LateWrite = &Kind{
-		Name: "late-write", Row: "its write arrives late", Noun: "delayed write", Nouns: "delayed writes", Default: true, OfHolder: true, Repaired: true,
+		Name: "late-write", Row: "its write arrives late", Noun: "delayed write", Default: true, OfHolder: true, Repaired: true,
 		About: "The holder's network fails as it sends its write. The write arrives after the lease has ended.",
 		size:  beyondLease, lasts: itsSize, specs: lateWrite,
 	}
 	HolderCrash = &Kind{
-		Name: "holder-crash", Row: "the holder dies", Noun: "dead holder", Nouns: "dead holders", Default: true, OfHolder: true,
+		Name: "holder-crash", Row: "the holder dies", Noun: "dead holder", Default: true, OfHolder: true,
 		About: "The holder is killed during its work. A new process takes its place at once.",
 		size:  func(t Times) (least, most time.Duration) { return t.TTL, t.TTL },
 		lasts: itsSize, specs: holderCrash,
 	}
 	Restart = withoutAddress(Kind{
-		Name: "restart", Row: "a server restarts, disk lost", Noun: "restart without data", Nouns: "restarts without data", Did: "restarted without its data", Default: true,
+		Name: "restart", Row: "a server restarts, disk lost", Noun: "restart without data", Did: "restarted without its data", Default: true,
 		About: "A server with the lock is killed, and comes back without its disk.",
 		size:  restartDelay, lasts: throughHold, specs: restart,
 	})
 	MinorityRestart = afterMinorityCut(Kind{
 		Name: "minority-restart", Row: "bare majority, then disk lost", Did: "restarted without its data while the holder had a bare majority",
-		Noun: "restart with a bare majority", Nouns: "restarts with a bare majority",
+		Noun:  "restart with a bare majority",
 		About: "A minority of the servers is unreachable when the holder asks for the lock. Then a server with the lock restarts without its disk.",
 	}, Restart)
 	ClockJump = &Kind{
-		Name: "clock-jump", Row: "a server's clock jumps", Noun: "clock jump", Nouns: "clock jumps", Did: "had its clock set forward", Default: true,
+		Name: "clock-jump", Row: "a server's clock jumps", Noun: "clock jump", Did: "had its clock set forward", Default: true,
 		About: "The clock of a server with the lock jumps forward by more than a lease.",
 		size:  func(t Times) (least, most time.Duration) { return t.TTL * 5 / 4, 2 * t.TTL },
 		lasts: func(f Fault, t Times) time.Duration { return f.hold(t) },
@@ -70,34 +71,34 @@ var (
 	}
 	MinorityClock = afterMinorityCut(Kind{
 		Name: "minority-clock", Row: "bare majority, then clock jump", Did: "had its clock set forward while the holder had a bare majority",
-		Noun: "clock jump with a bare majority", Nouns: "clock jumps with a bare majority",
+		Noun:  "clock jump with a bare majority",
 		About: "A minority of the servers is unreachable when the holder asks for the lock. Then the clock of a server with the lock jumps forward.",
 	}, ClockJump)
 	Crash = withoutAddress(Kind{
-		Name: "crash", Row: "a server dies", Noun: "dead server", Nouns: "dead servers", Did: "died", Default: true, Repaired: true, Replaces: true,
+		Name: "crash", Row: "a server dies", Noun: "dead server", Did: "died", Default: true, Repaired: true, Replaces: true,
 		About: "A server with the lock is killed. It stays down until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
 		size:  beyondHold, lasts: untilRepair, specs: ofServer("crash-node"),
 	})
 	LaggingCrash = &Kind{
 		Name: "lagging-crash", Row: "a master dies, replicas lag", Did: "died before its replicas had the lock", Default: true, Repaired: true, Alone: true,
-		Noun: "dead master with lagging replicas", Nouns: "dead masters with lagging replicas",
+		Noun:  "dead master with lagging replicas",
 		About: "The master is killed before its replicas have the lock. The lease is long enough to outlast the failover.",
-		needs: "a Redis with replicas that take over, such as sentinel", appliesTo: func(on Target) bool { return on.HasReplicas && !on.OneAddress },
+		Needs: "a Redis with replicas that take over, such as sentinel", appliesTo: func(on Target) bool { return on.HasReplicas && !on.OneAddress },
 		size: beyondHold, lasts: func(_ Fault, t Times) time.Duration { return t.Hold() + t.linger() }, specs: laggingCrash,
 	}
 	ServerPause = withoutAddress(Kind{
-		Name: "server-pause", Row: "a server hangs", Noun: "hung server", Nouns: "hung servers", Did: "hung", Default: true, Repaired: true, Replaces: true, Silences: true,
+		Name: "server-pause", Row: "a server hangs", Noun: "hung server", Did: "hung", Default: true, Repaired: true, Replaces: true, Silences: true,
 		About: "A server with the lock stops, and its connections stay open. It hangs until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
 		size:  beyondHold, lasts: untilRepair, specs: ofServer("pause-node"),
 	})
 	Delay = &Kind{
-		Name: "delay", Row: "a server is slow", Noun: "slow server", Nouns: "slow servers", Did: "was slow", Repaired: true,
+		Name: "delay", Row: "a server is slow", Noun: "slow server", Did: "was slow", Repaired: true,
 		About: "Toxiproxy slows down the links to a server with the lock, by a fiftieth of a lease each way, up to 50 ms.",
 		size:  func(t Times) (least, most time.Duration) { return t.TTL / 2, t.TTL },
 		lasts: untilRepair, specs: delay,
 	}
 	Partition = withoutAddress(Kind{
-		Name: "partition", Row: "the network splits", Noun: "network split", Nouns: "network splits", Default: true, Repaired: true, Replaces: true, Silences: true,
+		Name: "partition", Row: "the network splits", Noun: "network split", Default: true, Repaired: true, Replaces: true, Silences: true,
 		About: "One side has the holder and a server with the lock, and the other side has all the rest. The split lasts until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
 		size:  beyondHold, lasts: untilRepair, specs: partition,
 	})
@@ -113,14 +114,14 @@ var (
 
 // withoutAddress is for a kind that a managed service would answer with a failover.
 func withoutAddress(k Kind) *Kind {
-	k.needs = "a lock that is not behind one address. There, use dropped, demoted, silent or two-primaries"
+	k.Needs = "a lock that is not behind one address. There, use dropped, demoted, silent or two-primaries"
 	k.appliesTo = func(on Target) bool { return !on.OneAddress }
 	return &k
 }
 
 func afterMinorityCut(k Kind, then *Kind) *Kind {
 	k.Default = true
-	k.needs = "a lock with at least three servers, such as redlock"
+	k.Needs = "a lock with at least three servers, such as redlock"
 	k.appliesTo = func(on Target) bool { return on.HasMinority && !on.OneAddress }
 	k.size = then.size
 	k.lasts = func(f Fault, t Times) time.Duration { return t.cut() + then.lasts(f, t) }
@@ -131,9 +132,9 @@ func afterMinorityCut(k Kind, then *Kind) *Kind {
 // moving returns a failover behind one address. Its old connections never heal.
 func moving(name, with, about string) *Kind {
 	return &Kind{
-		Name: name, Row: "failover, " + with, Noun: "failover with " + with, Nouns: "failovers with " + with, About: about,
+		Name: name, Row: "failover, " + with, Noun: "failover with " + with, About: about,
 		Default: true, Moves: true, Alone: true,
-		needs:     "servers behind one address: use the lock managed, or add :nodes=managed to a lock",
+		Needs:     "servers behind one address: use the lock managed, or add :nodes=managed to a lock",
 		appliesTo: func(on Target) bool { return on.OneAddress },
 		size:      func(Times) (least, most time.Duration) { return 0, 0 },
 		lasts:     func(_ Fault, t Times) time.Duration { return t.lag() + t.Gap + t.TTL },
@@ -162,9 +163,6 @@ func Find(name string) *Kind {
 
 // AppliesTo reports whether the servers of a lock have the parts that the kind hits.
 func (k *Kind) AppliesTo(on Target) bool { return k.appliesTo == nil || k.appliesTo(on) }
-
-// Needs says which locks the kind applies to.
-func (k *Kind) Needs() string { return k.needs }
 
 // Lasts reports whether the kind shares its round, and keeps a server in trouble until we repair it.
 func (k *Kind) Lasts() bool { return k.Repaired && !k.OfHolder && !k.Alone }

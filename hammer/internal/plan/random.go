@@ -15,7 +15,7 @@ import (
 // This file draws the random faults of a round. nemeses.go writes each of them as faults of a scenario.
 
 // Random stands for all random faults. It is no row of the table, so Kinds leaves it out.
-var Random = &Kind{Name: "random", Row: "random faults", Noun: "random fault", Nouns: "random faults"}
+var Random = &Kind{Name: "random", Row: "random faults", Noun: "random fault"}
 
 // Config is what one round of random faults has in common for all locks.
 type Config struct {

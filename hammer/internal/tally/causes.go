@@ -20,7 +20,7 @@ import (
 // This file says why two workers had the lock among random faults. They overlap, so no single one explains an incident.
 
 func newCause(name, row, about string) *plan.Kind {
-	return &plan.Kind{Name: name, Row: row, Noun: row, Nouns: row, About: about}
+	return &plan.Kind{Name: name, Row: row, Noun: row, About: about}
 }
 
 // The causes.

@@ -41,8 +41,8 @@ type Record struct {
 	method    int // of its result
 }
 
-// Open reads a run of a lock from the folder of the call. It returns nil if the run is gone or damaged.
-func (r *Result) Open(dir, run string, l *Lock) *Record {
+// Open reads a run from the folder of the call. It returns nil if the run is gone or damaged.
+func (r *Result) Open(dir, run string) *Record {
 	if dir == "" || !filepath.IsLocal(run) {
 		return nil
 	}
@@ -83,7 +83,7 @@ func (r *Record) Incident(kind string, at time.Duration) *Exhibit {
 		return nil
 	}
 	x := r.incidents[i]
-	e := &Exhibit{Run: r.Dir, Story: r.story(x), Timeline: r.timeline(x, r.holds)}
+	e := &Exhibit{Run: r.Dir, Story: r.story(x), Timeline: r.timeline(x)}
 	if x.rival != nil {
 		e.Story += r.onVotes(x.first, x.rival)
 		e.Calls, e.Property = oracle.Clash(r.r, r.lock, x.rival)
@@ -150,7 +150,7 @@ func (r *Record) stuckFence() *Exhibit {
 	}
 	at := r.stuckFences[0].T
 	shown := period{From: max(0, at-3*r.ttl()), To: at}
-	e := &Exhibit{Run: r.Dir, Story: "Random faults hit the servers of the lock.", Timeline: r.timelineOf(shown, r.holds)}
+	e := &Exhibit{Run: r.Dir, Story: "Random faults hit the servers of the lock.", Timeline: r.timelineOf(shown)}
 	r.addRandomFaults(e, shown)
 	return e
 }
@@ -167,7 +167,7 @@ func (r *Record) exhibitOf(f *fault, t Tries, standstill period) *Exhibit {
 		e.Story = r.storyOfTry(f, g) + r.onVotes(g)
 		shown = period{From: max(min(shown.From, g.Got()), shown.From-r.ttl()), To: max(shown.To, r.holds[g.Index].EndT)}
 	}
-	e.Timeline = r.timelineOf(shown, r.holds)
+	e.Timeline = r.timelineOf(shown)
 	e.Timeline.Fault = &band
 	return e
 }

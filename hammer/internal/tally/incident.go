@@ -30,19 +30,19 @@ type Incident struct {
 // The kinds of incident that no fault of the plan explains.
 var (
 	NoFault = &plan.Kind{
-		Name: "none", Row: "both leases were valid", Noun: "overlap without a fault", Nouns: "overlaps without a fault",
+		Name: "none", Row: "both leases were valid", Noun: "overlap without a fault",
 		About: "No server had failed, and the servers gave the lock to two workers.",
 	}
 	FalseClaim = &plan.Kind{
-		Name: "false-claim", Row: "a client claimed too much", Noun: "false claim", Nouns: "false claims",
+		Name: "false-claim", Row: "a client claimed too much", Noun: "false claim",
 		About: "A client told its worker of a lease that no server had given.",
 	}
 	Overrun = &plan.Kind{
-		Name: "overrun", Row: "the work outlasted the lease", Noun: "overrun", Nouns: "overruns",
+		Name: "overrun", Row: "the work outlasted the lease", Noun: "overrun",
 		About: "A worker used the data after its lease had ended, and no fault had delayed it.",
 	}
 	Stall = &plan.Kind{
-		Name: "stall", Row: "this machine stalled", Noun: "stall of this machine", Nouns: "stalls of this machine",
+		Name: "stall", Row: "this machine stalled", Noun: "stall of this machine",
 		About: "This machine kept a holder waiting past its lease, or a master past its failover.",
 	}
 )
@@ -57,7 +57,7 @@ func KindNamed(name string) *plan.Kind {
 			return k
 		}
 	}
-	return &plan.Kind{Name: name, Row: name, Noun: name, Nouns: name}
+	return &plan.Kind{Name: name, Row: name, Noun: name}
 }
 
 // One puts "a" or "an" before the noun of a kind.
@@ -132,7 +132,7 @@ func (c *analyser) countIncidents(n *Counts) {
 		}
 		incident := Incident{Kind: kind, Round: c.Round, Run: c.Dir, At: x.from, Until: x.to, Rivals: len(x.rivals), Lost: x.lost}
 		if n.wants(incident) {
-			incident.Story, incident.Timeline = c.story(x), c.timeline(x, c.holds)
+			incident.Story, incident.Timeline = c.story(x), c.timeline(x)
 			n.Examples = append(n.Examples, incident)
 		}
 	}

@@ -113,14 +113,13 @@ func (l *Lock) SetRemedy(k *plan.Kind, m *Remedy) {
 }
 
 // Mistakes returns the first mistake of each name.
-func (l *Lock) Mistakes() []Mistake {
-	var all Counts
+func (l *Lock) Mistakes() (all []Mistake) {
 	for _, row := range l.Rows {
 		for _, m := range row.Mistakes {
-			all.addMistake(m)
+			addByName(&all, m)
 		}
 	}
-	return all.Mistakes
+	return all
 }
 
 // HasRun reports whether a run of the lock counts.

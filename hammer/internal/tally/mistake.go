@@ -75,7 +75,7 @@ func (c *analyser) countMistakes(n *Counts) {
 		switch {
 		case !c.blamesClient(f) || c.isEndedSession(f):
 		case !f.Excused:
-			n.addMistake(m)
+			addByName(&n.Mistakes, m)
 		case f.ID != checker.DoubleGrant: // the table has a line for those of a stall
 			excused[m.Name]++
 			if excused[m.Name] == recurs || c.stalled(f.At-c.ttl(), f.At+f.Lasted) < c.r.Tolerance.Delay {
@@ -94,7 +94,7 @@ func (c *analyser) confirmLongLease(n *Counts) {
 		m := n.Noted[i]
 		m.Words = fmt.Sprintf("the key of the lock outlasts its lease of %s, and nobody got the lock for %s after %s",
 			duration.Exact(c.ttl()), duration.Seconds(blocked[0].Longest), One(KindNamed(blocked[0].Kind).Noun))
-		n.addMistake(m)
+		addByName(&n.Mistakes, m)
 	}
 }
 
@@ -163,12 +163,9 @@ func (c *analyser) addTwoLeases(n *Counts, x *conflict) {
 	case c.doubleGrant(x.pair).Excused:
 		addByName(&n.Doubts, m)
 	default:
-		n.addMistake(m)
+		addByName(&n.Mistakes, m)
 	}
 }
-
-// addMistake reports whether the name of the mistake is new.
-func (c *Counts) addMistake(m Mistake) bool { return addByName(&c.Mistakes, m) }
 
 func addByName(all *[]Mistake, m Mistake) (isNew bool) {
 	if slices.ContainsFunc(*all, func(old Mistake) bool { return old.Name == m.Name }) {

@@ -28,12 +28,12 @@ type Staging struct {
 
 // Unseen is the kind of each incident on the user's own Redis that no fault of ours explains.
 var Unseen = &plan.Kind{
-	Name: "overlap", Row: "on your Redis", Noun: "overlap on your Redis", Nouns: "overlaps on your Redis",
+	Name: "overlap", Row: "on your Redis", Noun: "overlap on your Redis",
 	About: "Two workers were told that they had the lock. We cannot see the faults of these servers, so this accuses no client.",
 }
 
 // Failover is the kind of the one try of a run on the user's own Redis. It stands for all that the user did.
-var Failover = &plan.Kind{Name: "your-failover", Row: "your failover", Noun: "failover of your Redis", Nouns: "failovers of your Redis"}
+var Failover = &plan.Kind{Name: "your-failover", Row: "your failover", Noun: "failover of your Redis"}
 
 // Journal has the events of one run on the user's own Redis.
 type Journal struct {

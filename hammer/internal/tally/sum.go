@@ -24,7 +24,7 @@ func (c *Counts) Add(run *Counts) (keep bool) {
 		}
 	}
 	for _, m := range run.Mistakes {
-		keep = c.addMistake(m) || keep
+		keep = addByName(&c.Mistakes, m) || keep
 	}
 	for _, m := range run.Doubts {
 		keep = addByName(&c.Doubts, m) || keep

@@ -1,7 +1,6 @@
 package tally
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -34,8 +33,8 @@ type Lane struct {
 // maxMarks limits the marks of one sort in a timeline. The timeline ends before the first grant beyond it.
 const maxMarks = 400
 
-func (c *analyser) timeline(x *conflict, holds []facts.Interval) Timeline {
-	leaseEnd := c.leaseEnd(x.first, holds[x.first.Index])
+func (c *analyser) timeline(x *conflict) Timeline {
+	leaseEnd := c.leaseEnd(x.first, c.holds[x.first.Index])
 	shown := period{From: x.from, To: max(x.to, leaseEnd)}
 	var band *Band
 	if x.fault != nil {
@@ -44,7 +43,7 @@ func (c *analyser) timeline(x *conflict, holds []facts.Interval) Timeline {
 			shown.From = min(shown.From, band.From)
 		}
 	}
-	t := c.timelineOf(shown, holds)
+	t := c.timelineOf(shown)
 	t.Fault = band
 	for i := range t.Lanes {
 		if t.Lanes[i].Worker == x.first.Host {
@@ -55,11 +54,11 @@ func (c *analyser) timeline(x *conflict, holds []facts.Interval) Timeline {
 }
 
 // timelineOf shows a period with a margin.
-func (c *analyser) timelineOf(p period, holds []facts.Interval) (t Timeline) {
+func (c *analyser) timelineOf(p period) (t Timeline) {
 	from, to := p.From, p.To
 	margin := max((to-from)/8, 100*time.Millisecond)
 	from, to = max(from-margin, 0), to+margin
-	shown := slices.DeleteFunc(slices.Clone(holds), func(s facts.Interval) bool { return s.EndT < from || s.StartT > to })
+	shown := slices.DeleteFunc(slices.Clone(c.holds), func(s facts.Interval) bool { return s.EndT < from || s.StartT > to })
 	if len(shown) > maxMarks {
 		shown, to = shown[:maxMarks], shown[maxMarks].StartT
 	}
@@ -109,6 +108,6 @@ func (c *analyser) lanes(holds []facts.Interval) (lanes []Lane) {
 			lanes[i].Alone = append(lanes[i].Alone, span)
 		}
 	}
-	slices.SortFunc(lanes, func(a, b Lane) int { return cmp.Or(len(a.Worker)-len(b.Worker), cmp.Compare(a.Worker, b.Worker)) })
+	slices.SortFunc(lanes, func(a, b Lane) int { return byNumber(a.Worker, b.Worker) })
 	return lanes
 }
