@@ -181,7 +181,7 @@ func (m *Meter) usualWait() (wait time.Duration, isKnown bool) {
 			waits = append(waits, m.sinceAsked(Period{min(before.To, job.From), job.From}, nil).Length())
 		}
 	}
-	return median(waits), waits != nil
+	return Median(waits), waits != nil
 }
 
 // usualRest returns the median time from the end of a release to the next acquire of that worker. No fault changes it.
@@ -197,10 +197,11 @@ func (m *Meter) usualRest() time.Duration {
 			rests = append(rests, m.Asked(next[0])-released)
 		}
 	}
-	return median(rests)
+	return Median(rests)
 }
 
-func median(all []time.Duration) time.Duration {
+// Median sorts some times, and returns the middle one, or 0.
+func Median(all []time.Duration) time.Duration {
 	if len(all) == 0 {
 		return 0
 	}

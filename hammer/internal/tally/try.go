@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/history"
+	"lockchaos/internal/outage"
 )
 
 // This file gives each try of a fault its outcome.
@@ -212,11 +213,7 @@ func (c *analyser) usualHandover() time.Duration {
 			free, missed = append(free, sum), nil
 		}
 	}
-	if free == nil {
-		return 0
-	}
-	slices.Sort(free)
-	return free[len(free)/2]
+	return outage.Median(free)
 }
 
 // firstTries returns for each successful acquire when its worker began to ask, after its last grant.
