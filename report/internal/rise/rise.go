@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"gonum.org/v1/gonum/stat/combin"
+
 	"lockchaos/report/stats"
 )
 
@@ -76,6 +78,7 @@ func Median(times []time.Duration) time.Duration {
 // failures is as observed.
 func (p Pair) tails() []float64 {
 	before, after, failures := p.Before.Of, p.After.Of, p.Before.N+p.After.N
+	logChoose := func(n, k int) float64 { return combin.LogGeneralizedBinomial(float64(n), float64(k)) }
 	tails := make([]float64, after+2)
 	for n := after; n >= 0; n-- {
 		tails[n] = tails[n+1]
@@ -95,11 +98,4 @@ func highestUpTo(tails []float64, limit float64) float64 {
 		}
 	}
 	return 0
-}
-
-func logChoose(n, k int) float64 { return logFactorial(n) - logFactorial(k) - logFactorial(n-k) }
-
-func logFactorial(n int) float64 {
-	f, _ := math.Lgamma(float64(n + 1))
-	return f
 }
