@@ -1,7 +1,6 @@
 package report
 
 import (
-	"encoding/json"
 	"path"
 	"slices"
 	"strings"
@@ -45,11 +44,7 @@ func (d *Digest) failovers(width int) string {
 
 // failsOver reports whether the scenario of a run with --lock replaces the master.
 func (t *RunSummary) failsOver() bool {
-	var o struct{ Faults []struct{ Fault string } }
-	if t.Lock == "" || t.Manifest == nil || json.Unmarshal(t.Manifest.Options, &o) != nil {
-		return false
-	}
-	return slices.ContainsFunc(o.Faults, func(f struct{ Fault string }) bool {
+	return t.Lock != "" && slices.ContainsFunc(t.options().Faults, func(f struct{ Fault string }) bool {
 		kind, _ := faults.Find(f.Fault)
 		return slices.Contains(kind.Effects, history.ReplacesMaster)
 	})

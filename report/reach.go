@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"path"
 	"slices"
@@ -19,24 +18,12 @@ import (
 
 // Library names the library of a run, its version and its form. It returns "" for another lock.
 func (t *RunSummary) Library() string {
-	var o struct{ Lock struct{ Command []string } }
-	if t.Manifest == nil || json.Unmarshal(t.Manifest.Options, &o) != nil {
-		return ""
-	}
-	return scenario.Lock{Command: o.Lock.Command}.Title()
+	return scenario.Lock{Command: t.options().Lock.Command}.Title()
 }
 
 // topology names the lock servers of a run, such as "five nodes". It returns "" if they are unknown.
 func (t *RunSummary) topology() string {
-	var o struct {
-		Lock struct {
-			System string
-			Nodes  any
-		}
-	}
-	if t.Manifest == nil || json.Unmarshal(t.Manifest.Options, &o) != nil {
-		return ""
-	}
+	o := t.options()
 	sys, err := locks.Find(o.Lock.System)
 	switch {
 	case o.Lock.Nodes != nil:
