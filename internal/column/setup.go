@@ -408,13 +408,7 @@ func (c *Column) Safeguards() []string {
 	if s.NoEviction && !c.HasNoLimit() {
 		all = append(all, "noeviction")
 	}
-	if s.PauseWrites {
-		all = append(all, "writes pause during a planned failover")
-	}
-	if s.RestartDelay > 0 {
-		all = append(all, fmt.Sprintf("a restart waits %s", s.RestartDelay))
-	}
-	return all
+	return append(all, c.procedures()...)
 }
 
 // merged adds settings to others, in place of those that set the same.

@@ -16,7 +16,8 @@ import (
 const (
 	// redsyncTries is the default of redsync. The default of the option tries is 1.
 	redsyncTries = 32
-	redsyncTTL   = 8 * time.Second
+	// RedsyncTTL is the default lease of redsync.
+	RedsyncTTL = 8 * time.Second
 	// StockDownAfter is the default of Sentinel.
 	StockDownAfter = 30 * time.Second
 )
@@ -34,7 +35,7 @@ func (c *Column) ownTimes() (all []string) {
 		}
 	}
 	if usesRedsync(c.System) {
-		add("a TTL of", c.settings.TTL, redsyncTTL)
+		add("a TTL of", c.settings.TTL, RedsyncTTL)
 	}
 	if c.System.Sentinels > 0 {
 		add("down-after", c.Setup.DownAfter, StockDownAfter)

@@ -23,13 +23,13 @@ func (c *Column) SettingsTaken() (all []string) {
 	}
 	switch {
 	case c.Theirs != nil:
-		say("%s ran with: %s.", c.Theirs.Taken, c.procedures(), c.unusualInClient())
+		say("%s ran with: %s.", c.Theirs.Taken, c.procedures(), c.Setup.Address.words(), c.unusualInClient())
 		say("%s, assumed because you gave no value: %s.", c.Theirs.Assumed)
 		say("%s, read, not tried: %s.", c.Theirs.NotTried)
 	case c.Stock:
-		say("%s is stock, except: %s.", []string{"no snapshots"}, c.unusualOnServers(), c.Times, c.procedures(), c.unusualInClient())
+		say("%s is stock, except: %s.", []string{"no snapshots"}, c.unusualOnServers(), c.Times, c.procedures(), c.Setup.Address.words(), c.unusualInClient())
 	default:
-		say("%s differs from the defaults: %s.", c.unusualOnServers(), c.failoverTimes(), c.procedures(), c.unusualInClient())
+		say("%s differs from the defaults: %s.", c.unusualOnServers(), c.failoverTimes(), c.procedures(), c.Setup.Address.words(), c.unusualInClient())
 	}
 	return all
 }
@@ -76,7 +76,7 @@ func (c *Column) procedures() (all []string) {
 	if s.RestartDelay > 0 {
 		all = append(all, "a restart waits "+s.RestartDelay.String())
 	}
-	return append(all, s.Address.words()...)
+	return all
 }
 
 // triesOnce reports whether the client is redsync, and makes one try in each acquire.

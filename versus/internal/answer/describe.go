@@ -53,8 +53,7 @@ func checks(t *result.Table, l *result.Lock, name string) (all []results.Check) 
 		check := results.Check{Name: name + ": the data is right, guard " + g.Name, Status: results.Passed}
 		switch p := t.Protection(l, g); {
 		case p.State == result.DataWrong:
-			e := data(p, g)
-			check.Status, check.Words, check.Run = results.Known, "wrong data, "+e.Story, runOf(e.Page)
+			check.Status, check.Words, check.Run = results.Known, "wrong data, for example in the row "+rowName(p.Cell), runOf(p.Cell.Data[g.Name].Page)
 		case !p.IsRight(): // the cells have the gaps
 			continue
 		}

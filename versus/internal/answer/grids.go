@@ -35,9 +35,8 @@ type Line struct {
 // Entry is one answer, in words or as one number.
 type Entry struct {
 	Text string `json:"text"`
-	// Detail is a short addition for pages. Story says what happened, and Page is the timeline.
+	// Detail is a short addition for pages. Page is the timeline.
 	Detail string `json:"detail,omitempty"`
-	Story  string `json:"-"`
 	Page   string `json:"page,omitempty"`
 	// Note has the conditions of the answer. Readers get it as a footnote, in place of the brackets in Text.
 	Note string `json:"note,omitempty"`
@@ -72,13 +71,8 @@ func shortGrids(t *result.Table) []Grid {
 	return footnoted(filled(holdersGrid(t), data, outages, cost))
 }
 
-// mainGrids returns those of shortGrids, in full.
-func mainGrids(t *result.Table) []Grid {
-	return filled(holdersGrid(t), dataGrid(t), outageGrid(t), costGrid(t))
-}
-
 func allGrids(t *result.Table) []Grid {
-	return footnoted(append(mainGrids(t), filled(smallestGrid(t), waysGrid(t), tokenGrid(t), ratesGrid(t), fewestGrid(t), loopsGrid(t))...))
+	return footnoted(filled(holdersGrid(t), dataGrid(t), outageGrid(t), costGrid(t), smallestGrid(t), waysGrid(t), tokenGrid(t), ratesGrid(t), fewestGrid(t), loopsGrid(t)))
 }
 
 // filled leaves out the tables without lines.
@@ -129,7 +123,7 @@ func stateEntry(s result.State) Entry {
 
 func skipped(c *result.Cell) Entry {
 	e := stateEntry(c.State())
-	e.Story, e.Note = c.Skip.Why, assumedWords(c)
+	e.Note = assumedWords(c)
 	if c.State() != result.Untried {
 		e.Detail = c.Skip.Short
 	}
@@ -169,7 +163,7 @@ func withoutSimulation(t *result.Table, got string) string {
 
 func holders(t *result.Table, c *result.Cell) Entry {
 	e := stateEntry(c.State())
-	e.Story, e.Page = c.Story, c.Page
+	e.Page = c.Page
 	var notes []string
 	switch {
 	case c.Answer == result.Broken:
@@ -313,7 +307,7 @@ func data(p result.Protection, g result.Guard) Entry {
 	e := Entry{Text: "right", Tone: good}
 	switch p.State {
 	case result.DataWrong:
-		return Entry{Text: "WRONG", Story: "for example in the row " + rowName(p.Cell), Page: p.Cell.Data[g.Name].Page, Tone: bad}
+		return Entry{Text: "WRONG", Page: p.Cell.Data[g.Name].Page, Tone: bad}
 	case result.DataOpen:
 		return missing(p.Cell)
 	case result.DataUnproved:

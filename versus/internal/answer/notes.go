@@ -2,7 +2,6 @@ package answer
 
 import (
 	"fmt"
-	"time"
 
 	"lockchaos/cluster"
 	"lockchaos/host"
@@ -63,25 +62,19 @@ func interventions(t *result.Table) []string {
 	})...)
 }
 
-// The defaults of redsync and of Sentinel stand for production.
-const (
-	usualTTL       = 8 * time.Second
-	usualDownAfter = 30 * time.Second
-)
-
 // limits says what the table assumes, and what it did not try.
 func limits(t *result.Table) []string {
 	s, isReal := t.Settings, t.World != scenario.Simulation
 	all := []string{fmt.Sprintf("Outages use %s of work on a counter. A lasting fault is repaired after a lease, a failover and the timeouts of the clients would be over. "+
 		"A delayed request can then still take the lock for a client that has given up.", s.Work)}
-	if s.TTL < usualTTL {
-		all = append(all, fmt.Sprintf("The TTL of %s is shorter than in production (redsync's default is %s). An outage that waits for a lease grows with it: set --ttl.", s.TTL, usualTTL))
+	if s.TTL < column.RedsyncTTL {
+		all = append(all, fmt.Sprintf("The TTL of %s is shorter than in production (redsync's default is %s). An outage that waits for a lease grows with it: set --ttl.", s.TTL, column.RedsyncTTL))
 	}
 	return append(all, notesOn(t, []note{
 		{func(l *result.Lock) bool {
-			return hasSentinels(l) && l.Theirs == nil && l.Setup.DownAfter < usualDownAfter
+			return hasSentinels(l) && l.Theirs == nil && l.Setup.DownAfter < column.StockDownAfter
 		},
-			fmt.Sprintf("down-after is shorter than its default of %s. The outage of a failover grows with it: set --down-after.", usualDownAfter)},
+			fmt.Sprintf("down-after is shorter than its default of %s. The outage of a failover grows with it: set --down-after.", column.StockDownAfter)},
 		{func(l *result.Lock) bool { return l.CanHarden() && !l.Hardened && !hasHardenedTwin(t, l) }, "the column is not hardened. Add :" + column.Hardened + " to a lock to try the documented safeguards."},
 		{isManaged, "an outage depends on the client, and many never come back from a demoted primary. chaos hammer measures that for each worker."},
 		{(*result.Lock).IsRedlock, "a bare majority, such as three of five servers, needs no fault: two clients ask at once. One server that loses the lock is then enough."},
