@@ -18,6 +18,7 @@ import (
 	"runtime/debug"
 	"sync"
 
+	"lockchaos/internal/concurrent"
 	"lockchaos/internal/subprocess"
 )
 
@@ -147,29 +148,24 @@ func (p *Process) Close() {
 // at a time.
 func Collect[T any](ctx context.Context, calls [][]string, take func(T)) error {
 	var mu sync.Mutex
-	var wg sync.WaitGroup
-	errs := make([]error, len(calls))
-	for i, args := range calls {
-		wg.Go(func() {
-			p, err := Start(ctx, args)
-			if err == nil {
-				defer p.Close()
+	return concurrent.Each(calls, func(args []string) error {
+		p, err := Start(ctx, args)
+		if err != nil {
+			return err
+		}
+		defer p.Close()
+		for {
+			var line T
+			if err := p.read(&line); err == io.EOF {
+				return nil
+			} else if err != nil {
+				return err
 			}
-			for err == nil {
-				var line T
-				if err = p.read(&line); err == nil {
-					mu.Lock()
-					take(line)
-					mu.Unlock()
-				}
-			}
-			if err != io.EOF {
-				errs[i] = err
-			}
-		})
-	}
-	wg.Wait()
-	return errors.Join(errs...)
+			mu.Lock()
+			take(line)
+			mu.Unlock()
+		}
+	})
 }
 
 // Call runs this program with args as an ordinary command, not as a worker, and returns its exit code. When ctx
