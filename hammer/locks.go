@@ -128,11 +128,7 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 func (l *lock) isUsers() bool { return l.External() && l.Lock.Title() == "" }
 
 func exploreCommand(l *lock) string {
-	var words []string
-	for _, word := range l.Command {
-		words = append(words, program.Quote(word))
-	}
-	command := program.OutsideContainers() + " explore --lock " + program.Quote(strings.Join(words, " "))
+	command := program.OutsideContainers() + " explore --lock " + program.Quote(program.Line(l.Command))
 	if l.target().HasVotes || l.System.Service == cluster.KindPostgres {
 		command += " --nodes " + string(l.Lock.Layout)
 	}

@@ -62,3 +62,12 @@ func Quote(s string) string {
 	}
 	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
+
+// Line returns a command as a line for a shell.
+func Line(command []string) string {
+	words := make([]string, len(command))
+	for i, word := range command {
+		words[i] = Quote(word)
+	}
+	return strings.Join(words, " ")
+}

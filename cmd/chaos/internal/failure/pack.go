@@ -59,7 +59,7 @@ func Pack(dir, name string, include []string, about *results.Incident) (*Packed,
 	}
 	p := &Packed{Files: entries(files)}
 	if l.hasOwnFiles() {
-		p.Notes = append([]string{"A replay starts your adapter with: " + quoted(s.now)}, h.advice()...)
+		p.Notes = append([]string{"A replay starts your adapter with: " + program.Line(s.now)}, h.advice()...)
 	}
 	if binary, err := os.Stat(h.built.file); err == nil && binary.ModTime().After(run.Manifest.Started) {
 		p.Notes = append(p.Notes, "The adapter was built again after the run, so the versions in this file may not be those of the run.")

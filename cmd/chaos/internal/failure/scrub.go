@@ -86,22 +86,13 @@ func newScrubber(l lock, h *host, lockText string, environment []string) *scrubb
 // renamings returns the old and the new form of the texts that quote the command.
 func (s *scrubber) renamings(lockText string, public []string) (pairs []string) {
 	if lockText != "" && !slices.Equal(s.was, s.now) && strings.Contains(lockText, s.was[0]) {
-		pairs = append(pairs, lockText, quoted(s.now))
+		pairs = append(pairs, lockText, program.Line(s.now))
 	}
 	name := func(command []string) string { return scenario.Lock{System: locks.External, Command: command}.Name() }
 	if name(s.was) != name(public) {
 		pairs = append(pairs, name(s.was), name(public))
 	}
 	return pairs
-}
-
-// quoted returns a command as a line for a shell.
-func quoted(command []string) string {
-	words := make([]string, len(command))
-	for i, word := range command {
-		words[i] = program.Quote(word)
-	}
-	return strings.Join(words, " ")
 }
 
 // withoutSecrets removes the values from --password X, PASSWORD=X and addresses, and returns them.
