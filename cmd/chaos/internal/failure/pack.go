@@ -90,7 +90,7 @@ func (h *host) index(files []Entry) index {
 
 func addRun(files map[string]content, dir string, s *scrubber, about *results.Incident, versions []string) error {
 	for _, name := range runFiles {
-		data, err := readRunFile(dir, name)
+		data, err := ReadRunFile(dir, name, maxUnpacked)
 		if errors.Is(err, fs.ErrNotExist) && name == results.ScenarioFile { // a schedule has none
 			continue
 		}
@@ -118,9 +118,10 @@ func amended(manifest []byte, about *results.Incident, versions []string) ([]byt
 	return json.MarshalIndent(m, "", "  ")
 }
 
-func readRunFile(dir, name string) ([]byte, error) {
+// ReadRunFile returns the text of a file of a run, also of a packed history.
+func ReadRunFile(dir, name string, limit input.Limit) ([]byte, error) {
 	if name != results.HistoryFile {
-		return maxUnpacked.ReadRegular(filepath.Join(dir, name))
+		return limit.ReadRegular(filepath.Join(dir, name))
 	}
 	file := results.HistoryPath(dir)
 	if err := results.Regular(file); err != nil {
@@ -131,7 +132,7 @@ func readRunFile(dir, name string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	return maxUnpacked.Read(f)
+	return limit.Read(f)
 }
 
 func addHost(files map[string]content, h *host, s *scrubber, ran time.Time) error {

@@ -13,8 +13,8 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/history"
-	"lockchaos/internal/input"
 	"lockchaos/internal/prose"
 	"lockchaos/report/clean"
 	"lockchaos/results"
@@ -132,16 +132,7 @@ func (s *Saved) repeat(out io.Writer, do func(runner.Run, io.Writer) error) erro
 
 // HistoryText returns the text of the history of a run.
 func HistoryText(dir string) ([]byte, error) {
-	path := results.HistoryPath(dir)
-	if err := results.Regular(path); err != nil {
-		return nil, err
-	}
-	f, err := history.OpenText(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return input.Limit(history.MaxSize + history.MaxLine).Read(f)
+	return failure.ReadRunFile(dir, results.HistoryFile, history.MaxSize+history.MaxLine)
 }
 
 // compareBytes reports whether two histories are identical.
