@@ -108,15 +108,12 @@ func saveFailure(out io.Writer, path, file, kind string, include []string) error
 		}
 		files = append(files, other)
 	}
-	if err := saveOne(out, dir, file, include, &incidents[0]); err != nil {
-		return err
-	}
+	listing := out
 	for i, x := range incidents {
-		if i > 0 {
-			if err := saveOne(io.Discard, dir, files[i], include, &x); err != nil {
-				return err
-			}
+		if err := saveOne(listing, dir, files[i], include, &x); err != nil {
+			return err
 		}
+		listing = io.Discard // the further files have the same contents
 		fmt.Fprintf(out, "%s shows %s: %s\n", files[i], x.Kind, clean.Text(x.Story))
 	}
 	return nil

@@ -102,9 +102,6 @@ func (f Options) runs(set *results.Set, out io.Writer) error {
 	if err := report.Merged(out, sum.Merged); err != nil {
 		return exit.Harness(err)
 	}
-	if sum.ExitCode == results.ExitExpected {
-		return nil
-	}
 	return exit.Quietly(sum.ExitCode)
 }
 

@@ -60,8 +60,7 @@ func Batch(out io.Writer, batch string, done []*results.Assessment, verbose bool
 		dir := filepath.Join(batch, a.Path())
 		s, err := results.OpenRun(dir)
 		if err != nil { // the run failed before its directory was created
-			s = &results.Saved{Assessment: a}
-			runs = append(runs, s)
+			runs = append(runs, &results.Saved{Assessment: a})
 			continue
 		}
 		runs = append(runs, s)
