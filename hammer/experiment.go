@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/hammer/internal/plan"
+	"lockchaos/internal/column"
 	"lockchaos/internal/concurrent"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -113,7 +114,7 @@ func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter 
 
 // experiment returns one round for one lock, as a file would give it.
 func (c *Call) experiment(l *lock, r round, name string, guards ...string) (*scenario.Scenario, error) {
-	return c.unsaved(l, r, name, guards).AsSaved()
+	return column.AsSaved(c.unsaved(l, r, name, guards))
 }
 
 func (c *Call) unsaved(l *lock, r round, name string, guards []string) *scenario.Scenario {

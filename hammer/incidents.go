@@ -8,6 +8,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
+	"lockchaos/internal/column"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -68,7 +69,7 @@ func (v *Verdict) Aim(x results.Incident) (staged string, aimed *scenario.Scenar
 	}
 	staged, aimed, err = tally.Aim(v.history, v.scenario, x)
 	if aimed != nil {
-		aimed, _ = aimed.AsSaved() // if these faults cannot wait for a holder, the saved ones must do
+		aimed, _ = column.AsSaved(aimed) // if these faults cannot wait for a holder, the saved ones must do
 	}
 	return staged, aimed, err
 }

@@ -12,6 +12,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
+	"lockchaos/internal/column"
 	"lockchaos/internal/concurrent"
 	"lockchaos/internal/input"
 	"lockchaos/internal/standstill"
@@ -168,7 +169,7 @@ func (c *Call) keepSimulated(ctx context.Context, batch runner.Batch, jobs []*jo
 func (c *Call) assignQuickly(j *job) error {
 	s := c.unsaved(j.lock, j.round, "hammer", []string{j.row.Guard})
 	s.Faults = nil
-	s, err := s.AsSaved()
+	s, err := column.AsSaved(s)
 	if err != nil {
 		return err
 	}
@@ -179,7 +180,7 @@ func (c *Call) assignQuickly(j *job) error {
 
 // repeatOnDisk saves a simulated job with its page.
 func (j *job) repeatOnDisk(ctx context.Context, batch runner.Batch) (err error) {
-	if j.scenario, err = j.scenario.AsSaved(); err != nil {
+	if j.scenario, err = column.AsSaved(j.scenario); err != nil {
 		return err
 	}
 	return errors.Join(runAndCheck(ctx, batch, []*job{j}), j.savePage(batch.Dir))

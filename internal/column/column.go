@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/goccy/go-yaml"
+
 	"lockchaos/cluster"
 	"lockchaos/locks"
 	"lockchaos/scenario"
@@ -195,6 +197,20 @@ func (c *Column) Scenario() scenario.Scenario {
 			NoWait: c.Setup.Address != nil && c.Setup.Address.NoWait,
 		},
 	}
+}
+
+// AsSaved writes and reads a scenario, so that a run gets exactly what its replay will get.
+func AsSaved(s *scenario.Scenario) (*scenario.Scenario, error) {
+	source, err := yaml.Marshal(s)
+	if err != nil {
+		return nil, fmt.Errorf("write the scenario %s: %w", s.Name, err)
+	}
+	parsed, err := scenario.Parse(source, s.Name)
+	if err != nil {
+		return nil, err
+	}
+	parsed.File = ""
+	return parsed, nil
 }
 
 // LastingLabel names a column without the version of its library, unless only that tells it from another of all.

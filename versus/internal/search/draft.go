@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/faults"
 	"lockchaos/history"
+	"lockchaos/internal/column"
 	"lockchaos/internal/outage"
 	"lockchaos/locks"
 	"lockchaos/scenario"
@@ -300,5 +301,5 @@ func (d *draft) finishUnsaved() (*scenario.Scenario, error) {
 // finish returns the scenario as a file would give it.
 func (d *draft) finish() (*scenario.Scenario, error) {
 	d.expect()
-	return d.AsSaved()
+	return column.AsSaved(&d.Scenario)
 }
