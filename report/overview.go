@@ -60,13 +60,8 @@ func Notable(r *results.Result) (all []results.Check) {
 	return all
 }
 
-func withStatus(r *results.Result, s results.Status) (all []results.Check) {
-	for _, c := range r.ByBug() {
-		if c.Status == s {
-			all = append(all, c)
-		}
-	}
-	return all
+func withStatus(r *results.Result, s results.Status) []results.Check {
+	return slices.DeleteFunc(r.ByBug(), func(c results.Check) bool { return c.Status != s })
 }
 
 // ReplayCommand returns the command that repeats the run of a check, or "" if it has none.

@@ -27,19 +27,13 @@ func (s *search) rename(c *cause.Cause) {
 // foldDistant merges each distant cause into the cause with its shorter name. rename misses these if the
 // search found the shorter name later, or in another shard.
 func (r *Report) foldDistant() {
-	var rest []Case
 	folds := func(c Case) bool { return c.Distant && c.stem() != c.pair() && r.hasPair(c.stem()) }
 	for _, c := range r.Cases {
 		if folds(c) {
 			r.Cases[r.find(c.stem())].absorb(c)
 		}
 	}
-	for _, c := range r.Cases {
-		if !folds(c) {
-			rest = append(rest, c)
-		}
-	}
-	r.Cases = rest
+	r.Cases = slices.DeleteFunc(slices.Clone(r.Cases), folds)
 }
 
 // absorb adds the schedules, the triggers and the advice of another case.
