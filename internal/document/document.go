@@ -71,9 +71,6 @@ const (
 	Aside       // a legend or a limit
 )
 
-// Heading begins a part of the document, or of the Details that contain it.
-type Heading string
-
 // Paragraph is prose.
 type Paragraph struct {
 	Text  string
@@ -152,7 +149,6 @@ type Details struct {
 	IsFolded bool
 }
 
-func (h Heading) isEmpty() bool   { return h == "" }
 func (p Paragraph) isEmpty() bool { return p.Text == "" }
 func (l List) isEmpty() bool      { return len(l.Items) == 0 }
 func (c Code) isEmpty() bool      { return c.Text == "" }

@@ -26,7 +26,7 @@ func sample(end string) Document {
 		Details{From: Comment, Summary: "Versions" + end, Blocks: Paragraphs(Aside, "- Redis 7."+end, "")},
 		Details{From: Full, Summary: "Only pictures", Blocks: []Block{Figure{Pictures: []Picture{{Title: end, SVG: "<svg></svg>", Caption: end}}, Caption: end}}},
 		Details{From: Full, Summary: "Why" + end, ID: "why", IsFolded: true, Blocks: []Block{
-			Heading("Changes" + end), Table{Columns: []Column{{Name: "before" + end}}, Groups: [][]Row{{row("single", Cell{Text: "safe" + end})}}, HasProse: true},
+			Table{Columns: []Column{{Name: "before" + end}}, Groups: [][]Row{{row("single", Cell{Text: "safe" + end})}}, HasProse: true},
 		}},
 		Details{Summary: "Empty", Blocks: []Block{List{Title: "Nothing"}, Code{Label: "page"}, Table{}}},
 	}}

@@ -91,8 +91,6 @@ var styles = map[Style]string{Key: "key", Aside: "aside"}
 func (p *page) blocks(all []Block, level int) {
 	for _, b := range all {
 		switch b := b.(type) {
-		case Heading:
-			p.WriteString(element(fmt.Sprint("h", level), "", safe(string(b))))
 		case Paragraph:
 			p.WriteString(element("p", styles[b.Style]+" "+string(b.Tone), p.link(b.Link, withCode(b.Text, b.HasCode))))
 		case List:

@@ -48,8 +48,6 @@ func (m *marked) heading(text string, level int) {
 func (m *marked) blocks(all []Block, level int) {
 	for _, b := range all {
 		switch b := b.(type) {
-		case Heading:
-			m.heading(string(b), level)
 		case Paragraph:
 			m.add("\n" + strong(escaped(b.Text, b.HasCode), b.Tone) + "\n")
 		case List:

@@ -64,8 +64,6 @@ func (s *screen) blocks(all []Block) {
 		}
 		s.last = b
 		switch b := b.(type) {
-		case Heading:
-			s.prose("", string(b), false, "")
 		case Paragraph:
 			if b.Private != "" {
 				b.Text += ": " + b.Private
@@ -97,10 +95,9 @@ func belongTogether(first, second Block) bool {
 		}
 		return false
 	}
-	_, isHeading := first.(Heading)
 	_, isDetails := first.(Details)
 	code, isCode := second.(Code)
-	return isHeading || isDetails || isCode && code.Label == "" || isSmall(first) && isSmall(second)
+	return isDetails || isCode && code.Label == "" || isSmall(first) && isSmall(second)
 }
 
 func length(text string) int { return utf8.RuneCountInString(text) }
