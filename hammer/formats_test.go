@@ -154,7 +154,7 @@ func TestProgressNamesTheFault(t *testing.T) {
 	o := options(0, "server-pause", "single")
 	o.Guards = []string{"none"}
 	c, dir := simulated(t, o, nil)
-	h := c.result.Open(dir, c.result.Rows[0].Tries[0].Run, c.result.Locks()[0]).History
+	h := c.result.Open(dir, c.result.Rows[0].Tries[0].Run).History
 	live := new(tail)
 	for line := range strings.Lines(string(h.Bytes())) {
 		live.count([]byte(line))
