@@ -8,6 +8,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
+	"lockchaos/internal/column"
 	"lockchaos/results"
 	"lockchaos/scenario"
 )
@@ -76,7 +77,7 @@ func (v *Verdict) Aim(x results.Incident) (staged string, aimed []*scenario.Scen
 		candidates = append(candidates, tally.WithPausedHolder(v.scenario))
 	}
 	for _, s := range candidates {
-		if s, err := asSaved(s); err == nil { // some faults cannot wait for a holder
+		if s, err := column.AsSaved(s); err == nil { // some faults cannot wait for a holder
 			aimed = append(aimed, s)
 		}
 	}
