@@ -11,7 +11,6 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/faults"
 	"lockchaos/hammer"
-	"lockchaos/history"
 	"lockchaos/internal/program"
 	"lockchaos/report/clean"
 	"lockchaos/report/stats"
@@ -171,11 +170,7 @@ func (x *fix) ofFinding() error {
 
 func (x *fix) ofIncident() error {
 	about := *x.saved.Manifest.Incident
-	h, err := history.Open(results.HistoryPath(x.saved.Dir))
-	if err != nil {
-		return exit.Usage(err)
-	}
-	was, err := hammer.Judge(h, x.saved.original)
+	was, err := x.saved.judge()
 	if err != nil {
 		return exit.Usage(err)
 	}

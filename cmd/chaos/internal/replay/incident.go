@@ -8,8 +8,10 @@ import (
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/hammer"
+	"lockchaos/history"
 	"lockchaos/report/clean"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // This file says whether the incidents of a hammer came back.
@@ -25,6 +27,13 @@ func (s *Saved) findIncidents(out io.Writer) error {
 		return exit.Harness(err)
 	}
 	if x := s.Manifest.Incident; x != nil {
+		if s.isWithdrawn(x.Kind) {
+			fmt.Fprintf(out, "an earlier release counted %s in this run, but today's checker does not\n", clean.Text(x.Kind))
+			if s.Manifest.World == scenario.Simulation { // the histories must still be identical
+				return nil
+			}
+			return exit.Quietly(results.ExitInconclusive)
+		}
 		if tell(out, x.Kind, now) {
 			return nil
 		}
@@ -41,6 +50,20 @@ func (s *Saved) findIncidents(out io.Writer) error {
 		tell(out, x.Kind, now)
 	}
 	return nil
+}
+
+// judge returns the verdict of the saved round.
+func (s *Saved) judge() (*hammer.Verdict, error) {
+	h, err := history.Open(results.HistoryPath(s.Dir))
+	if err != nil {
+		return nil, err
+	}
+	return hammer.Judge(h, s.original)
+}
+
+func (s *Saved) isWithdrawn(kind string) bool {
+	was, err := s.judge()
+	return err == nil && was.Find(kind) == nil
 }
 
 // tell prints and reports whether a round has a kind of incident.

@@ -88,11 +88,13 @@ func (s *Saved) run(out, w io.Writer, later int64, do func(runner.Run, io.Writer
 	if m.Control {
 		what += " without its faults"
 	}
-	fmt.Fprintf(out, "replayed %s %s (--guard %s, seed %d): %s\n", what, prose.Where(m.World), m.Guard, m.Seed, prose.Outcome(v.Outcome))
+	fmt.Fprintf(out, "replayed %s %s (--guard %s, seed %d)", what, prose.Where(m.World), m.Guard, m.Seed)
 	s.repeated = h
-	if m.Incident != nil { // the story of the whole run may be about another incident
+	if m.Incident != nil { // the verdict is about that incident, and not about the data of the whole run
+		fmt.Fprintln(out)
 		return v, nil
 	}
+	fmt.Fprintf(out, ": %s\n", prose.Outcome(v.Outcome))
 	story := v.Story()
 	if f := v.Failure(); story == "" && f != nil && f.LibraryFault() {
 		story = f.Kind() + ": " + f.Words
