@@ -62,17 +62,16 @@ func (v *Verdict) Find(kind string) *results.Incident {
 }
 
 // Aim returns the kind of the staged fault behind an incident, or "" if chance has made it. It may then return short
-// scenarios whose faults wait for a holder: those around the incident, and for a bug also a pause. Another client may
+// scenarios with the faults around the incident, and for a bug also one with a paused holder. Another client may
 // have the same bug, but lose its connection to the saved faults before it can show that.
 func (v *Verdict) Aim(x results.Incident) (staged string, aimed []*scenario.Scenario, err error) {
 	if plan.Find(x.Kind) != nil || x.Kind == NeverBack {
 		return x.Kind, nil, nil
 	}
-	staged, near, err := tally.Aim(v.history, v.scenario, x)
-	if near == nil {
+	staged, candidates, err := tally.Aim(v.history, v.scenario, x)
+	if candidates == nil {
 		return staged, nil, err
 	}
-	candidates := []*scenario.Scenario{near, near}
 	if slices.Contains(v.Bugs, x.Kind) {
 		candidates = append(candidates, tally.WithPausedHolder(v.scenario))
 	}

@@ -53,7 +53,7 @@ func TestAFailureFileTellsAFixFromTheSameBug(t *testing.T) {
 	kit, _ := filepath.Abs("../../examples/hosts")
 	t.Setenv("PYTHONPATH", kit)
 	t.Setenv("PYTHONDONTWRITEBYTECODE", "1")
-	const firstSeed, seeds = 11, 3
+	const firstSeed, seeds = 21, 3
 	replays, inconclusive := 0, 0
 	for _, c := range brokenLocks {
 		files := 0

@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -17,9 +18,10 @@ import (
 
 // This file finds the faults behind an incident, so that they can meet another lock.
 
-// Aim returns the kind of the staged fault behind an incident. If chance has made it, Aim returns a scenario in which the
-// faults around it wait for a holder. Without such faults, it returns neither.
-func Aim(h *history.History, s *scenario.Scenario, x results.Incident) (staged string, aimed *scenario.Scenario, err error) {
+// Aim returns the kind of the staged fault behind an incident. If chance has made it, Aim returns two short scenarios. In
+// one, the faults around it wait for a holder. The other repeats them, for a role that no fault can wait for, such as a
+// worker between two commands. Without such faults, it returns nothing.
+func Aim(h *history.History, s *scenario.Scenario, x results.Incident) (staged string, aimed []*scenario.Scenario, err error) {
 	c, err := newAnalyser(RunOf(h, s))
 	if err != nil {
 		return "", nil, err
@@ -29,27 +31,30 @@ func Aim(h *history.History, s *scenario.Scenario, x results.Incident) (staged s
 		return "", nil, nil
 	}
 	near := c.faultsBetween(g.Call().T, x.To)
+	specs := asTheyRan(near, s.Faults)
 	switch {
-	case len(near) == 0:
+	case len(specs) == 0:
 		return "", nil, nil
 	case !c.isRandom:
 		return near[len(near)-1].kind.Name, nil, nil
 	}
+	return "", []*scenario.Scenario{with(s, c.aimAt(g, specs)), with(s, c.repeated(specs))}, nil
+}
+
+// with returns a scenario that ends soon after its faults.
+func with(s *scenario.Scenario, specs []faults.Spec) *scenario.Scenario {
 	short := *s
-	short.Workload.For, short.Faults = 0, c.aimAt(g, near, s.Faults)
-	return "", &short, nil
+	short.Workload.For, short.Faults = 0, specs
+	return &short
 }
 
 // WithPausedHolder returns a short scenario whose only fault lets a holder outlast its lease.
 func WithPausedHolder(s *scenario.Scenario) *scenario.Scenario {
-	short := *s
 	beforeWrite := faults.On(faults.Point{Host: faults.Holder, Do: history.Write, Before: true, Nth: 1})
-	short.Workload.For = 0
-	short.Faults = []faults.Spec{{
+	return with(s, []faults.Spec{{
 		Kind: "pause-host", Hosts: []string{faults.Holder}, From: beforeWrite.StartingAt(warmUp), For: s.Lock.TTL * 3 / 2,
 		Optional: true, Row: plan.Random.Name, Try: 1,
-	}}
-	return &short
+	}})
 }
 
 // warmUp lets each worker begin before the first fault.
@@ -70,11 +75,9 @@ func (c *analyser) firstHolderOf(x results.Incident) (first *facts.Grant) {
 	return first
 }
 
-// aimAt gives any holder the faults that g has met. A fault that began before its grant only keeps its distance.
-func (c *analyser) aimAt(g *facts.Grant, near []*fault, all []faults.Spec) (specs []faults.Spec) {
-	shift := g.Got() - warmUp
-	for _, f := range near {
-		shift = min(shift, f.start().T-warmUp)
+// asTheyRan returns the parts of some faults, with the times at which they began, the earliest first.
+func asTheyRan(some []*fault, all []faults.Spec) (specs []faults.Spec) {
+	for _, f := range some {
 		for i, s := range all {
 			if part := slices.IndexFunc(f.parts, func(p *facts.Fault) bool { return p.ID == fmt.Sprint("f", i+1) && p.Start != nil }); part >= 0 {
 				s.From, s.AwaitWrite, s.Try = faults.At(f.parts[part].Start.T), 0, 1
@@ -82,6 +85,29 @@ func (c *analyser) aimAt(g *facts.Grant, near []*fault, all []faults.Spec) (spec
 			}
 		}
 	}
+	slices.SortStableFunc(specs, func(a, b faults.Spec) int { return cmp.Compare(a.From.At, b.From.At) })
+	return specs
+}
+
+// repeated fills ten leases with copies of some faults. Their distance is no multiple of the workers' times.
+func (c *analyser) repeated(specs []faults.Spec) (copies []faults.Spec) {
+	const most = 100
+	var length time.Duration
+	for _, s := range specs {
+		length = max(length, s.From.At-specs[0].From.At+s.For.D())
+	}
+	for try, at := 1, warmUp; at < 10*c.ttl() && len(copies) < most; try, at = try+1, at+length+c.ttl()/11 {
+		for _, s := range specs {
+			s.From, s.Try = faults.At((at + s.From.At - specs[0].From.At).Round(time.Microsecond)), try
+			copies = append(copies, s)
+		}
+	}
+	return copies
+}
+
+// aimAt gives any holder the faults that g has met. A fault that began before its grant only keeps its distance.
+func (c *analyser) aimAt(g *facts.Grant, met []faults.Spec) []faults.Spec {
+	specs, shift := slices.Clone(met), min(g.Got(), met[0].From.At)-warmUp
 	delaysWrite := func(s faults.Spec) bool {
 		return s.From.At >= g.Got() && slices.Equal(s.Hosts, []string{g.Host}) && (s.Kind == "pause-host" || slices.Contains(s.Nodes, cluster.Resource))
 	}
