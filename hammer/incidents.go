@@ -69,7 +69,7 @@ func (v *Verdict) Aim(x results.Incident) (staged string, aimed []*scenario.Scen
 		return x.Kind, nil, nil
 	}
 	staged, candidates, err := tally.Aim(v.history, v.scenario, x)
-	if candidates == nil {
+	if staged != "" || err != nil {
 		return staged, nil, err
 	}
 	if slices.Contains(v.Bugs, x.Kind) {

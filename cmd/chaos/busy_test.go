@@ -41,8 +41,23 @@ func TestABusyMachineAccusesNoCorrectLock(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	locks := correctLocks(t)
-	hammerEach := func(seed int, tolerated int) {
-		var wg sync.WaitGroup
+	t.Run("quiet", func(t *testing.T) {
+		hammerAtOnce(t, locks, results.ExitExpected, 0)
+		hammerAtOnce(t, locks, results.ExitExpected, 1)
+	})
+	t.Run("busy", func(t *testing.T) {
+		keepBusy(t, 8)
+		for seed := 2; seed < 12; seed += 2 {
+			hammerAtOnce(t, locks, results.ExitInconclusive, seed, seed+1)
+		}
+	})
+}
+
+// hammerAtOnce expects the exit code 0, or tolerated. An odd seed has random faults.
+func hammerAtOnce(t *testing.T, locks []string, tolerated int, seeds ...int) {
+	t.Helper()
+	var wg sync.WaitGroup
+	for _, seed := range seeds {
 		for i, lock := range locks {
 			args := []string{"hammer", "--locks", lock, "--seed", fmt.Sprint(100*seed + i), "--results", t.TempDir()}
 			if seed%2 == 1 {
@@ -56,20 +71,7 @@ func TestABusyMachineAccusesNoCorrectLock(t *testing.T) {
 					t.Errorf("%v: exit code %d\n%s%s", args, code, c.out.String(), c.errOut.String())
 				}
 			})
-			if tolerated == results.ExitExpected {
-				wg.Wait()
-			}
 		}
-		wg.Wait()
 	}
-	t.Run("quiet", func(*testing.T) {
-		hammerEach(0, results.ExitExpected)
-		hammerEach(1, results.ExitExpected)
-	})
-	t.Run("busy", func(t *testing.T) {
-		keepBusy(t, 8)
-		for seed := range 10 {
-			hammerEach(2+seed, results.ExitInconclusive)
-		}
-	})
+	wg.Wait()
 }

@@ -41,10 +41,11 @@ func Aim(h *history.History, s *scenario.Scenario, x results.Incident) (staged s
 	return "", []*scenario.Scenario{with(s, c.aimAt(g, specs)), with(s, c.repeated(specs))}, nil
 }
 
-// with returns a scenario that ends soon after its faults.
+// with returns a scenario that ends soon after its faults. A shrunk one gets its rivals back, so that the lock is rarely free.
 func with(s *scenario.Scenario, specs []faults.Spec) *scenario.Scenario {
 	short := *s
 	short.Workload.For, short.Faults = 0, specs
+	short.Hosts = max(s.Hosts, 5)
 	return &short
 }
 
