@@ -66,7 +66,8 @@ func (d *detector) regression(g1, g2 *facts.Grant) {
 
 // lowToken returns why the token of g2 is not greater than that of the earlier grant g1.
 func lowToken(r *facts.Run, g1, g2 *facts.Grant) circumstance {
-	if g1.Token() < tolerance.ClockToken && (r.FailsOver() || !r.Survived(g1.Order(), g2.Returned())) {
+	first := min(g1.Order(), g2.Order()) // the reply to the first of two twins may come last
+	if g1.Token() < tolerance.ClockToken && (r.FailsOver() || !r.Survived(first, g2.Returned())) {
 		return counterLost
 	}
 	return tokenApart

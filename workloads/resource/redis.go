@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -59,7 +60,7 @@ func (r *Redis) Write(ctx context.Context, a Attempt) workload.Answer {
 }
 
 func (r *Redis) do(ctx context.Context, do history.Do, a Attempt) workload.Answer {
-	n, err := r.step.Run(ctx, r.link(a.Host), r.keys, string(do), a.Op, a.Host, a.Grant, a.Owner, a.Token, a.Asked, a.Seen, a.TTL.Milliseconds()).Int64Slice()
+	n, err := r.step.Run(ctx, r.link(a.Host), r.keys, string(do), a.Op, a.Host, a.Grant, cmp.Or(a.Owner, a.Host), a.Token, a.Asked, a.Seen, a.TTL.Milliseconds()).Int64Slice()
 	if err != nil {
 		return errorAnswer(err)
 	}

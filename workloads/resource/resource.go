@@ -17,8 +17,8 @@ type Attempt struct {
 	Op    int64 // unique in the run, and rising
 	Host  string
 	Grant int64
-	Owner string
-	Token int64 // 0 if the grant has none
+	Owner string // if the host tells none, a fence takes Host
+	Token int64  // 0 if the grant has none
 	// Asked is the argument of a write. Seen is the version that the host has read.
 	Asked, Seen int64
 	TTL         time.Duration // the TTL of the lock

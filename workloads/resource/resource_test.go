@@ -40,7 +40,7 @@ func newResource(t *testing.T, s *redistest.Server, guard string) *resource.Redi
 
 // stories are sequences of steps, such as "a/1 reads" and "a/1 writes 5": owner a with token 1. Each
 // write also sends the version that its owner has read last. The operations are numbered from 1.
-// "op 3" before a step sets its number.
+// "op 3" before a step sets its number. The host a? tells no owner value.
 var stories = []struct {
 	name, guards string
 	steps        []string
@@ -59,6 +59,8 @@ var stories = []struct {
 		[]string{"a/1 reads", "a/1 writes 1", "a/1 writes 2", "b/2 reads", "b/2 writes 3", "a/1 writes 4"}},
 	{"two owners share a token", "fence fence-read fence-greater fence-greater-or-equal",
 		[]string{"a/5 reads", "a/5 writes 1", "b/5 reads", "b/5 writes 2"}},
+	{"two hosts without an owner value share a token", "fence-read",
+		[]string{"a?/5 reads", "b?/5 reads", "a?/5 writes 1", "b?/5 writes 1"}},
 	{"a holder's older attempt arrives after its newer one", "fence fence-read fence-greater-or-equal",
 		[]string{"op 9 a/1 writes 5", "op 8 a/1 writes 4", "op 9 a/1 writes 4", "op 10 a/1 writes 6"}},
 	{"a grant without a token", "none fence fence-read fence-greater fence-greater-or-equal",
@@ -88,6 +90,9 @@ func play(t *testing.T, r resource.Resource, steps []string) string {
 		}
 		owner, token, _ := strings.Cut(words[0], "/")
 		a := resource.Attempt{Op: next, Host: "host \"" + owner + "\" é", Grant: 100 + next, Owner: owner, Seen: versions[owner]}
+		if strings.HasSuffix(owner, "?") {
+			a.Owner = ""
+		}
 		a.Token, _ = strconv.ParseInt(token, 10, 64)
 		var got workload.Answer
 		if words[1] == "reads" {

@@ -3,6 +3,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -76,7 +77,7 @@ func (r *Resource) do(ctx context.Context, do history.Do, a resource.Attempt) wo
 	err := c.with(ctx, func(conn *pgx.Conn) error {
 		// One statement is one transaction.
 		return conn.QueryRow(ctx, `SELECT passed, after, stored FROM attempt($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
-			string(do), a.Op, a.Host, a.Grant, []byte(a.Owner), a.Token, a.Asked, a.Seen, a.TTL.Milliseconds()).
+			string(do), a.Op, a.Host, a.Grant, []byte(cmp.Or(a.Owner, a.Host)), a.Token, a.Asked, a.Seen, a.TTL.Milliseconds()).
 			Scan(&passed, &value, &version)
 	})
 	if err != nil {
