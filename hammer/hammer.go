@@ -117,7 +117,8 @@ func Plan(o Options) (*Call, error) {
 		}
 	}
 	if shared := c.sharing(); len(shared) > 0 && !slices.Contains(c.plannedKinds(), shared[0]) {
-		return nil, input.BadValue("for", "%s: too short for %s. Expected at least %s", s.For, tally.One(shared[0].Noun), plan.Needs(shared[:1], c.times))
+		return nil, input.BadValue("for", "%s: too short for %s. Expected at least %s, or %s for all faults",
+			s.For, tally.One(shared[0].Noun), plan.Needs(shared[:1], c.times), c.neededTime())
 	}
 	return c, nil
 }

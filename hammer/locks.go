@@ -108,6 +108,7 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 	}
 	if l.System.Sentinels > 0 {
 		s.DownAfter, s.HasShortTimers = l.Setup.DownAfter, !l.Setup.StockTimers
+		s.HasOwnSettings = l.Theirs != nil
 	}
 	if needsSlowerTries(l.Lock) {
 		s.SlowerTry = shortestTry

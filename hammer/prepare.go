@@ -79,23 +79,21 @@ func (c *Call) fitToWorld(batch runner.Batch) error {
 		if slices.Contains(planned, k) {
 			c.result.Settings.Faults = append(c.result.Settings.Faults, k.Name)
 		} else {
-			c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: c.tooShort(), IsNamed: c.namesFaults})
+			c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: "the test is too short. Use --for " + c.neededTime().String(), IsNamed: c.namesFaults})
 		}
 	}
 	return nil
 }
 
-// tooShort names a --for that has room for each kind of fault.
-func (c *Call) tooShort() string {
+// neededTime returns a --for that has room for each kind of fault.
+func (c *Call) neededTime() time.Duration {
+	const mostSteps = 100
 	s := &c.result.Settings
 	defer func(given time.Duration) { s.For = given }(s.For)
-	for range 100 {
+	for i := 0; i < mostSteps && len(c.plannedKinds()) < len(c.kinds); i++ {
 		s.For = (s.For + s.For/10 + time.Second).Truncate(time.Second)
-		if len(c.plannedKinds()) == len(c.kinds) {
-			return "the test is too short. Use --for " + s.For.String()
-		}
 	}
-	return "--for leaves no time"
+	return s.For
 }
 
 func (c *Call) skipLock(l *lock) {

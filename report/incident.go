@@ -28,7 +28,7 @@ func (d *Digest) hasOnlyIncident() bool {
 func briefIncident(d *Digest, width int) string {
 	text := hanging(width, "", 0, d.incident()+".") + "\n"
 	if !d.hasOnlyIncident() {
-		text += hanging(width, "", 0, capital(clean.Line(d.Questions[0].Cells[0].happened(), maxWords))) + "\n"
+		text += hanging(width, "", 0, "The whole round: "+clean.Line(d.Questions[0].Cells[0].happened(), maxWords)) + "\n"
 	}
 	return text + "repeat: " + clean.Line(d.Runs[0].Repeat, maxWords) + "\n" + d.serverLine()
 }

@@ -24,7 +24,7 @@ func (t table) conditions() []string {
 		all = slices.Concat(t.byValue(downAfter), t.byValue(shortTimers), t.byValue(persistence), t.stretchedHold())
 	}
 	if t.r.IsRandom() {
-		all = slices.Concat(t.byValue(downAfter), t.byValue(shortTimers), t.byValue(persistence))
+		all = slices.Concat(t.byValue(downAfter), t.byValue(t.rareFailovers), t.byValue(shortTimers), t.byValue(persistence))
 	}
 	if slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
 		all = append(all, `In the row "replicas lag", the lease is `+duration.Exact(s.LaggingTTL)+", to outlast the failover.")
@@ -55,13 +55,30 @@ func (t table) byValue(sentence func(*tally.Lock) string) (all []string) {
 }
 
 func downAfter(l *tally.Lock) string {
+	words := "Down-after is " + duration.Exact(l.DownAfter) + " for %s"
 	switch l.DownAfter {
 	case 0:
 		return ""
 	case column.StockDownAfter:
-		return "Down-after is " + duration.Exact(l.DownAfter) + " for %s, as in stock Redis. No failover is faster."
+		words += ", as in stock Redis. No failover is faster."
+	default:
+		words += " (stock: " + duration.Exact(column.StockDownAfter) + ")."
 	}
-	return "Down-after is " + duration.Exact(l.DownAfter) + " for %s (stock: " + duration.Exact(column.StockDownAfter) + "). Pass yours as --down-after."
+	if l.HasOwnSettings {
+		return words + " This lock ignores --down-after and --persistence: append settings such as :down_after=5s to it."
+	}
+	if l.DownAfter != column.StockDownAfter {
+		words += " Pass yours as --down-after."
+	}
+	return words
+}
+
+// rareFailovers is for random faults, whose mean length is at most three leases.
+func (t table) rareFailovers(l *tally.Lock) string {
+	if l.DownAfter <= 3*t.r.Settings.TTL {
+		return ""
+	}
+	return "With %s, most random faults end before the down-after, so they hide what a failover costs. Staged faults show that."
 }
 
 func shortTimers(l *tally.Lock) string {

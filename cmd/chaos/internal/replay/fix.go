@@ -190,7 +190,7 @@ func (x *fix) ofIncident() error {
 			seen.isBack, seen.story = true, happenedAgain(again)
 		}
 		if i := slices.IndexFunc(now.Bugs, func(bug string) bool { return !slices.Contains(was.Bugs, bug) }); i >= 0 {
-			seen.newBug = now.Bugs[i]
+			seen.newBug = now.Bugs[i] + ": " + clean.Text(now.Find(now.Bugs[i]).Story)
 		}
 		return seen, nil
 	}

@@ -69,11 +69,16 @@ func (s *Saved) ReplaceLock(text string) error {
 	return nil
 }
 
+func isLock(name string) bool {
+	_, err := scenario.Choose(name, nil, "")
+	return err == nil
+}
+
 func withLock(s *scenario.Scenario, text string) (*scenario.Scenario, error) {
 	old := s.Lock
 	l, err := scenario.Choose(text, nil, "")
-	if name, _, hasSettings := strings.Cut(text, ":"); err != nil && hasSettings && name == old.System {
-		return nil, fmt.Errorf("--lock %s: these settings change the faults, too. Compare both with %s versus --locks %s,%[1]s", text, program.Name(), name)
+	if name, _, hasSettings := strings.Cut(text, ":"); err != nil && hasSettings && isLock(name) {
+		return nil, fmt.Errorf("--lock %s: these settings change the faults, too. Compare both with %s versus --locks %s,%[1]s", text, program.Name(), old.System)
 	}
 	if err != nil {
 		return nil, err
