@@ -123,7 +123,7 @@ func TestPostgresGuards(t *testing.T) {
 	var b strings.Builder
 	for _, story := range stories {
 		for guard := range strings.FieldsSeq(story.guards) {
-			r := p.resource(t, guard, named("a"), named("b"), named("c"))
+			r := p.resource(t, guard, named("a"), named("b"), named("c"), named("a?"), named("b?"))
 			fmt.Fprintf(&b, "# %s\n  guard %s\n%s\n", story.name, guard, play(t, r, story.steps))
 			r.Close()
 		}
