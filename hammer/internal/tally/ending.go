@@ -65,6 +65,12 @@ func (c *analyser) findEnding() (x ending) {
 	if e := c.shortage(); e != nil {
 		return ending{doubt: e.Text}
 	}
+	for _, f := range c.faults {
+		mayHaveKilled := f.strike().Start != nil && f.strike().Does(history.EndsNode)
+		if e := f.flaw(); mayHaveKilled && e != nil && e.T > c.lastWork() {
+			return ending{doubt: "a fault of chaos failed, and no work followed: " + e.Fault.Proof}
+		}
+	}
 	end := c.end()
 	quiet := end - stuckLeases*c.ttl()
 	lastCall := map[string]*facts.Op{}
