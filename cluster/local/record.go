@@ -54,7 +54,8 @@ func (c *Cluster) Drain() {
 	}
 }
 
-// Killing calls kill for a node. Until Starting, the dials of hosts then fail, as they would without a link.
+// Killing calls kill, and then refuses new connections of hosts to the node until Starting is called. Otherwise
+// the proxy in front of the dead server would accept them.
 func (c *Cluster) Killing(node string, kill func() (string, error)) (string, error) {
 	proof, err := kill()
 	if err != nil {

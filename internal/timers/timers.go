@@ -45,7 +45,8 @@ const TiltTrigger = 2 * time.Second
 // Quorum is the number of Sentinels that must miss the master.
 const Quorum = 2
 
-// Of returns the timers of a server. number counts the servers of its role from 0.
+// Of returns the timer settings for one server of a Sentinel group. number is its index among the servers with the
+// same role, from 0.
 func Of(n cluster.NodeSpec, number int) Group {
 	g := Short
 	if n.StockTimers {

@@ -108,7 +108,7 @@ func problems(r *tally.Result) (all, accepted []string) {
 			all = append(all, tally.DoubtAbout(l, m)+". What was seen: "+m.Words+".")
 		}
 	}
-	if slices.ContainsFunc(r.Skipped, func(skip tally.Skip) bool { return skip.IsNamed }) {
+	if skipsNamedFault(r) {
 		all = append(all, "Inconclusive, because a fault that you named never ran. "+joined(skipped(r)...))
 	}
 	for _, worst := range []int{results.ExitUnexpected, results.ExitUsage, results.ExitHarness, results.ExitInconclusive, results.ExitAvailability} {
@@ -173,7 +173,7 @@ func notes(r *tally.Result) (all []string) {
 		all = append(all, "With "+plural.List(locks, "and")+", chaos slowed the workers down, to keep the recording small enough.")
 	}
 	all = slices.Concat(all, tableOf(r).addressNotes(), tableOf(r).stagingNotes(), r.RedisSettings)
-	if !slices.ContainsFunc(r.Skipped, func(skip tally.Skip) bool { return skip.IsNamed }) {
+	if !skipsNamedFault(r) {
 		all = append(all, skipped(r)...)
 	}
 	if locks := locksOf(r, tableOf(r).caughtUpByLuck); locks != nil {
@@ -188,6 +188,10 @@ func notes(r *tally.Result) (all []string) {
 		all = append(all, fmt.Sprintf("This machine was busy in %d of %d runs, so their outages may look too long.", disturbed, runs))
 	}
 	return all
+}
+
+func skipsNamedFault(r *tally.Result) bool {
+	return slices.ContainsFunc(r.Skipped, func(skip tally.Skip) bool { return skip.IsNamed })
 }
 
 func skipped(r *tally.Result) (all []string) {

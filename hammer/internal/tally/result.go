@@ -160,7 +160,7 @@ type Counts struct {
 	Added int64 `json:"added"`
 	Value int64 `json:"value"`
 	Lost  int64 `json:"lost"`
-	// Acquires counts those that were answered. Handovers counts the grants to another worker than the one before.
+	// Acquires counts the calls for the lock that got an answer. Handovers counts the grants to another worker than the one before.
 	Acquires  int `json:"tries,omitempty"`
 	Handovers int `json:"handovers,omitempty"`
 	// Held is the time in which a worker relied on the lock.
