@@ -42,6 +42,8 @@ type Options struct {
 	// Persistence is none, everysec or always. With "", a plain built-in lock has none, and any other Redis everysec.
 	Persistence string
 	Seeds       int // the number of random moments for each cell
+	// DownAfterGiven lets DownAfter reach a lock with :stock even if it equals that of Defaults.
+	DownAfterGiven bool
 }
 
 // Defaults returns options with which a comparison is quick.
@@ -66,6 +68,9 @@ type Comparison struct {
 // Plan checks the options. Its errors are the user's.
 func Plan(o Options) (*Comparison, error) {
 	s := result.Settings{TTL: o.TTL, Work: o.Work, DownAfter: o.DownAfter, Hosts: o.Hosts, Workload: o.Workload, Persistence: o.Persistence, Seeds: o.Seeds}
+	if o.DownAfterGiven || o.DownAfter != result.Defaults().DownAfter {
+		s.GivenDownAfter = o.DownAfter
+	}
 	p, err := search.New(s, o.World, o.Locks)
 	if err != nil {
 		return nil, err

@@ -3,12 +3,31 @@ package versus
 import (
 	"encoding/json"
 	"testing"
+	"time"
 )
 
 func TestBrokenJSONIsRefused(t *testing.T) {
 	for _, text := range []string{`{}`, `{"locks":[null],"guards":[{}]}`, `{"locks":[{}],"guards":[{}],"rows":[{"cells":[]}]}`} {
 		if err := json.Unmarshal([]byte(text), new(Comparison)); err == nil {
 			t.Errorf("%s is accepted", text)
+		}
+	}
+}
+
+func TestStockObeysOnlyAGivenDownAfter(t *testing.T) {
+	for _, c := range []struct {
+		downAfter time.Duration
+		isGiven   bool
+		want      time.Duration
+	}{{time.Second, false, 30 * time.Second}, {time.Second, true, time.Second}, {4 * time.Second, false, 4 * time.Second}} {
+		o := Defaults()
+		o.Locks, o.DownAfter, o.DownAfterGiven = []string{"sentinel:stock"}, c.downAfter, c.isGiven
+		planned, err := Plan(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := planned.plan.Table.Locks[0].Setup.DownAfter; got != c.want {
+			t.Errorf("%+v: got %s", c, got)
 		}
 	}
 }

@@ -66,7 +66,7 @@ To test a copy of your own Redis set-up, use the settings below. The output then
   config=FILE         Read redis.conf, sentinel.conf, or the saved output of CONFIG GET '*' or SENTINEL MASTERS.
   master=NAME         Choose one master, if that file has several.
   maxmemory=2gb       Give any one setting by its name in Redis.
-  stock               Use all defaults of Redis and of the client, including Sentinel's down-after of 30s.
+  stock               Use all defaults of Redis and of the client, including Sentinel's down-after of 30s. --down-after and --persistence still apply.
 
 If your down-after is above 5s, versus only simulates. Pass --on local to use real servers.
 
@@ -94,6 +94,7 @@ func (f *versusFlags) command() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
 			f.options.MaySimulate = !cmd.Flags().Changed("on")
+			f.options.DownAfterGiven = cmd.Flags().Changed("down-after")
 			c, err := f.plan(func(command []string) error { return hostcmd.CheckTyped(cmd.Context(), command) })
 			if err != nil {
 				return exit.Usage(err)

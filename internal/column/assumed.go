@@ -38,7 +38,7 @@ func (t *Theirs) memory() (limit, policy string) {
 func (c *Column) isAssumed(name string, chosen []string) bool {
 	hardens := []string{redisconf.Policy, redisconf.MinReplicas, redisconf.MaxLag}
 	switch {
-	case !c.Theirs.lacks(name), ofOurSentinels[name] != "", name == redisconf.ClusterEnabled:
+	case !c.Theirs.lacks(name), c.isFromFlag(name), ofOurSentinels[name] != "", name == redisconf.ClusterEnabled:
 		return false
 	case c.Hardened && slices.Contains(hardens, name):
 		return false

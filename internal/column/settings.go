@@ -15,6 +15,8 @@ type Settings struct {
 	TTL         time.Duration
 	Persistence string
 	DownAfter   time.Duration
+	// OurDownAfter is a time that we chose. It replaces DownAfter, except in a column with Theirs.
+	OurDownAfter time.Duration
 }
 
 // MaxTime is the longest lease, down-after and delay of a restart.

@@ -195,7 +195,7 @@ func (c *Column) defaultSetup() {
 		c.Setup.Persistence = cmp.Or(c.settings.Persistence, cluster.PersistEverySec)
 	}
 	if c.System.Replicas > 0 {
-		c.Setup.DownAfter = cmp.Or(c.settings.DownAfter, cluster.DefaultDownAfter)
+		c.Setup.DownAfter = cmp.Or(c.settings.OurDownAfter, c.settings.DownAfter, cluster.DefaultDownAfter)
 	}
 	if c.System.Elects {
 		c.Setup.DownAfter = electionTimeout

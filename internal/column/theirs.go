@@ -18,7 +18,7 @@ import (
 )
 
 // This file gives a column the Redis of the user. Each of these wins over those before it: the defaults of Redis,
-// the files, hardened, and single settings.
+// the flags, the files, hardened, and single settings.
 
 // The settings of a column that are read before its servers are known.
 const (
@@ -140,11 +140,17 @@ func (c *Column) theirSetup() Setup {
 	conf := c.Theirs.wanted
 	s := Setup{Persistence: persistenceOf(conf), Eviction: evictionOf(c.Theirs.memory())}
 	s.NoEviction = s.Eviction == "" || s.Eviction == cluster.EvictNone
+	if c.isFromFlag(redisconf.AppendOnly) {
+		s.Persistence = c.settings.Persistence
+	}
 	if c.System.Replicas == 0 {
 		return s
 	}
 	timeout := time.Duration(conf.Number(c.timeoutName())) * time.Millisecond
 	s.DownAfter = min(max(timeout, cluster.DefaultDownAfter), longestDownAfter)
+	if c.isFromFlag(c.timeoutName()) {
+		s.DownAfter = c.settings.DownAfter
+	}
 	if c.System.Sentinels > 0 {
 		s.StockTimers = true
 		s.FailoverTimeout = time.Duration(conf.Number(redisconf.FailoverTimeout)) * time.Millisecond
@@ -154,6 +160,16 @@ func (c *Column) theirSetup() Setup {
 		s.MinReplicas = conf.Number(redisconf.MinReplicas)
 	}
 	return s
+}
+
+// isFromFlag reports whether --persistence or --down-after decides a setting: the user gave the flag, and the
+// column's settings of Redis are silent on it.
+func (c *Column) isFromFlag(name string) bool {
+	has := func(name string) bool { return c.Theirs.wanted[name] != "" }
+	if ownNames[name] == "persistence" {
+		return c.settings.Persistence != "" && !has(redisconf.AppendOnly) && !has(redisconf.AppendFsync)
+	}
+	return name == c.timeoutName() && c.settings.DownAfter != 0 && !has(name)
 }
 
 func persistenceOf(conf redisconf.Config) string {

@@ -1,10 +1,12 @@
 package column
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func writeConfs(t *testing.T) {
@@ -90,6 +92,32 @@ func TestFurtherSettingsChangeNothingElse(t *testing.T) {
 		c, err := parse(text, usual)
 		if err != nil || c.TextWith(more...) != want {
 			t.Errorf("%s: %s, %v", text, c.TextWith(more...), err)
+		}
+	}
+}
+
+func TestFlagsFillWhatTheLockLeavesOpen(t *testing.T) {
+	writeConfs(t)
+	given := Settings{TTL: usual.TTL, Persistence: "always", DownAfter: 5 * time.Second, OurDownAfter: 2 * time.Second}
+	for text, want := range map[string]string{
+		"single:stock":   "always 0s false",
+		"redlock:stock":  "always 0s false",
+		"sentinel":       "always 2s false",
+		"sentinel:stock": "always 5s true",
+		"sentinel:stock:down_after=7s:persistence=none": "none 7s true",
+		"sentinel:appendonly=yes":                       "everysec 5s true",
+		"sentinel:maxmemory=1gb":                        "always 5s true",
+		fromFiles:                                       "always 10s true",
+	} {
+		c, err := parse(text, given)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(c.Setup.Persistence, " ", c.Setup.DownAfter, " ", c.Setup.StockTimers); got != want {
+			t.Errorf("%s: got %s, expected %s", text, got, want)
+		}
+		if assumed := c.Theirs.AssumedOf("appendonly", "down-after-milliseconds"); assumed != nil {
+			t.Errorf("%s: %q was given, not assumed", text, assumed)
 		}
 	}
 }

@@ -64,10 +64,7 @@ func downAfter(l *tally.Lock) string {
 	default:
 		words += " (stock: " + duration.Exact(column.StockDownAfter) + ")."
 	}
-	if l.HasOwnSettings {
-		return words + " This lock ignores --down-after and --persistence: append settings such as :down_after=5s to it."
-	}
-	if l.DownAfter != column.StockDownAfter {
+	if l.DownAfter != column.StockDownAfter && !l.HasOwnSettings {
 		words += " Pass yours as --down-after."
 	}
 	return words

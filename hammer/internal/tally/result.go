@@ -125,7 +125,7 @@ type Setup struct {
 	SlowerTry   time.Duration `json:"slower_try,omitempty"`
 	// HasShortTimers is set if the other timers of Sentinel are not those of Redis.
 	HasShortTimers bool `json:"short_timers,omitempty"`
-	// HasOwnSettings is set if the servers have :stock or the user's settings, and so ignore the flags for servers.
+	// HasOwnSettings is set if the servers have :stock or the user's settings.
 	HasOwnSettings bool `json:"own_settings,omitempty"`
 	// Voters is the number of servers of a lock that needs a majority of them.
 	Voters int `json:"voters,omitempty"`

@@ -55,7 +55,7 @@ func call(t *result.Table, command string, columns []string) string {
 	if s.Persistence != "" {
 		text += " --persistence " + s.Persistence
 	}
-	if s.DownAfter != usual.DownAfter {
+	if s.GivenDownAfter != 0 || s.DownAfter != usual.DownAfter {
 		text += " --down-after " + s.DownAfter.String()
 	}
 	return text

@@ -59,11 +59,12 @@ func checks(t *result.Table, l *result.Lock, name string) (all []results.Check) 
 		}
 		all = append(all, check)
 	}
-	tested := t.Settings
-	tested.Seeds = 0
-	tested.Persistence = cmp.Or(tested.Persistence, cluster.PersistEverySec) // up to 35e96a05, a call without the flag saved this
+	s := t.Settings
+	persistence := cmp.Or(s.Persistence, cluster.PersistEverySec) // up to 35e96a05, a call without the flag saved this
+	// compare matches this text with that of saved results.
+	tested := fmt.Sprintf("%s{%s %s %d %s %s %s 0}", l.Label(), s.TTL, s.Work, s.Hosts, s.Workload, persistence, s.DownAfter)
 	for i := range all {
-		all[i].Method, all[i].Tested = t.Method, fmt.Sprint(l.Label(), tested)
+		all[i].Method, all[i].Tested = t.Method, tested
 	}
 	return all
 }

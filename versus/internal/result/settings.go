@@ -23,6 +23,8 @@ type Settings struct {
 	DownAfter   time.Duration `json:"down_after"`
 	// Seeds is the number of random moments for each cell.
 	Seeds int `json:"seeds"`
+	// GivenDownAfter is 0 if the user gave no down-after. Only a given one reaches a lock with :stock.
+	GivenDownAfter time.Duration `json:"given_down_after,omitempty"`
 }
 
 // Defaults returns settings with which a comparison is quick. The TTL outlasts a failover, because a
@@ -57,12 +59,12 @@ func (s Settings) Check() error {
 	case s.Seeds < 0 || s.Seeds > maxSeeds:
 		return input.BadValue("seeds", "%d: expected 0 to %d", s.Seeds, maxSeeds)
 	}
-	return s.OfColumns().Check()
+	return column.Settings{Persistence: s.Persistence, DownAfter: s.DownAfter}.Check()
 }
 
 // OfColumns returns the part that the columns take.
 func (s Settings) OfColumns() column.Settings {
-	return column.Settings{TTL: s.TTL, Persistence: s.Persistence, DownAfter: s.DownAfter}
+	return column.Settings{TTL: s.TTL, Persistence: s.Persistence, DownAfter: s.GivenDownAfter, OurDownAfter: s.DownAfter}
 }
 
 // Hold is how long a holder without renewals keeps the lock: almost all of its lease.
