@@ -61,9 +61,10 @@ type Spec struct {
 
 // Persistence of a node.
 const (
-	PersistNone     = "none"     // nothing on disk: a restart loses all keys
-	PersistEverySec = "everysec" // append-only file, fsync once a second
-	PersistAlways   = "always"   // append-only file, fsync before each reply
+	PersistNone      = "none"      // nothing on disk: a restart loses all keys
+	PersistSnapshots = "snapshots" // the default of Redis: a restart loses the writes since the last snapshot
+	PersistEverySec  = "everysec"  // append-only file, fsync once a second
+	PersistAlways    = "always"    // append-only file, fsync before each reply
 )
 
 // The values of maxmemory-policy with which the memory of a node can be filled.

@@ -20,7 +20,7 @@ type Conditions interface {
 // system survives it.
 type StorageControl interface {
 	// SyncNode returns right after an fsync of the node. The node's next fsync is then almost a
-	// second away. With PersistNone and PersistAlways, SyncNode does not wait for an fsync.
+	// second away. Only with PersistEverySec does SyncNode wait for an fsync.
 	SyncNode(ctx context.Context, name string) (proof string, err error)
 	// CutPower kills a node, and removes from its files the data that was written after SyncNode
 	// and not synced yet. StartNode starts it again.

@@ -91,7 +91,7 @@ func drawFlags(seed int64) (o Options, name string) {
 	o.Work = drawWork(d, o.TTL, strings.Contains(text, "watchdog"))
 	o.Rest = oneOf(d, 0, o.Rest, o.Rest, d.between(10*time.Millisecond, o.TTL), d.between(o.TTL/10, o.TTL))
 	o.Workers = oneOf(d, 2, 2, 3, 5, 5, 2+d.IntN(19))
-	o.Persistence = oneOf(d, "", "", "none", "everysec", "always")
+	o.Persistence = oneOf(d, "", "", "none", "snapshots", "everysec", "always")
 	o.DownAfter = oneOf(d, 0, d.between(time.Second, 30*time.Second))
 	if d.oneIn(3) {
 		o.Workload = oneOf(d, workloads.Names()...)

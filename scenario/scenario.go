@@ -133,8 +133,8 @@ type Lock struct {
 
 // Nodes are settings of all lock nodes.
 type Nodes struct {
-	// How often Redis syncs its append-only file to disk: everysec or always. With none, it has no such file. Default:
-	// none.
+	// How often Redis syncs its append-only file to disk: everysec or always. With snapshots, it has only the
+	// snapshots of stock Redis. With none, it saves nothing. Default: none.
 	Persistence string `yaml:"persistence,omitempty"`
 	// The master refuses writes unless this many replicas have contacted it within `nodes.max_lag`. With PostgreSQL,
 	// the value 1 makes the standby synchronous.

@@ -23,7 +23,7 @@ import (
 var (
 	disciplines = []string{history.Trusting, history.ChecksLease}
 	outcomes    = []string{string(checker.Safe), string(checker.Violated), string(checker.Inconclusive)}
-	persistence = []string{cluster.PersistNone, cluster.PersistEverySec, cluster.PersistAlways}
+	persistence = []string{cluster.PersistNone, cluster.PersistSnapshots, cluster.PersistEverySec, cluster.PersistAlways}
 	resources   = []string{ResourceRedis, ResourcePostgres}
 	directions  = []string{string(cluster.Requests), string(cluster.Replies), string(cluster.Both)}
 	// These findings can be expected. "inconclusive" is left out, because it is an outcome.

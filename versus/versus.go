@@ -39,7 +39,7 @@ type Options struct {
 	TTL, Work, DownAfter time.Duration
 	Hosts                int
 	Workload             string
-	// Persistence is none, everysec or always. With "", a plain built-in lock has none, and any other Redis everysec.
+	// Persistence is none, snapshots, everysec or always. With "", a plain built-in lock has none, and any other Redis everysec.
 	Persistence string
 	Seeds       int // the number of random moments for each cell
 	// DownAfterGiven lets DownAfter reach a lock with :stock even if it equals that of Defaults.

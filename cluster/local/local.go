@@ -199,7 +199,7 @@ func (m *Machine) validate(spec cluster.Spec) error {
 	if len(spec.Nodes) == 0 {
 		return fmt.Errorf("cluster %q has no nodes", spec.Name)
 	}
-	persist := []string{"", cluster.PersistNone, cluster.PersistEverySec, cluster.PersistAlways}
+	persist := []string{"", cluster.PersistNone, cluster.PersistSnapshots, cluster.PersistEverySec, cluster.PersistAlways}
 	for _, n := range spec.Nodes {
 		if err := check("node", n.Name); err != nil {
 			return err

@@ -56,7 +56,7 @@ func set(t *testing.T, c *Cluster, node, key, value string) {
 
 func TestRestart(t *testing.T) {
 	t.Parallel()
-	keeps := map[string]bool{cluster.PersistNone: false, cluster.PersistEverySec: true, cluster.PersistAlways: true, "": false}
+	keeps := map[string]bool{cluster.PersistNone: false, cluster.PersistSnapshots: false, cluster.PersistEverySec: true, cluster.PersistAlways: true, "": false}
 	for persistence, keep := range keeps {
 		t.Run("persistence "+persistence, func(t *testing.T) {
 			t.Parallel()
@@ -229,5 +229,27 @@ func TestCommand(t *testing.T) {
 	}
 	if _, err := c.Command(deadline(t), "n9", "PING"); err == nil || !strings.Contains(err.Error(), `unknown node "n9"`) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestRestartLoadsTheLastSnapshot(t *testing.T) {
+	t.Parallel()
+	c := up(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1", Persistence: cluster.PersistSnapshots}}})
+	ctx := deadline(t)
+	client := c.Direct("n1")
+	if points := client.ConfigGet(ctx, "save").Val()["save"]; !strings.Contains(points, "60 10000") {
+		t.Errorf("save is %q, expected the default of Redis", points)
+	}
+	set(t, c, "n1", "key", "saved")
+	if err := client.Save(ctx).Err(); err != nil {
+		t.Fatal(err)
+	}
+	set(t, c, "n1", "key", "later")
+	_, crashed := c.CrashNode(ctx, "n1")
+	if _, started := c.StartNode(ctx, "n1"); crashed != nil || started != nil {
+		t.Fatal(crashed, started)
+	}
+	if v := get(t, c, "n1", "key"); v != "saved" {
+		t.Errorf("after the restart the key is %q", v)
 	}
 }

@@ -18,9 +18,10 @@ import (
 func TestCutPower(t *testing.T) {
 	t.Parallel()
 	for persistence, want := range map[string]struct{ before, after, proof string }{
-		cluster.PersistNone:     {"", "", "nothing was on disk"},
-		cluster.PersistEverySec: {"kept", "", "bytes cut"},
-		cluster.PersistAlways:   {"kept", "kept", "0 bytes"},
+		cluster.PersistNone:      {"", "", "nothing was on disk"},
+		cluster.PersistSnapshots: {"", "", "only its last snapshot"},
+		cluster.PersistEverySec:  {"kept", "", "bytes cut"},
+		cluster.PersistAlways:    {"kept", "kept", "0 bytes"},
 	} {
 		t.Run(persistence, func(t *testing.T) {
 			t.Parallel()

@@ -56,6 +56,8 @@ func (c *Cluster) CutPower(_ context.Context, name string) (string, error) {
 		switch p := s.node.Persistence(); {
 		case p == node.PersistNone:
 			return killed + "nothing was on disk", nil
+		case p == node.PersistSnapshots:
+			return killed + "only its last snapshot was on disk", nil
 		case p == node.PersistAlways:
 			return killed + "all keys were synced", nil
 		case lost == 0:

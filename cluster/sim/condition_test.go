@@ -38,7 +38,7 @@ func do(t *testing.T, c *Cluster, args ...any) any {
 
 func TestCutPower(t *testing.T) {
 	for persistence, want := range map[string]struct{ before, after any }{
-		cluster.PersistNone: {nil, nil}, cluster.PersistEverySec: {"kept", nil}, cluster.PersistAlways: {"kept", "kept"},
+		cluster.PersistNone: {nil, nil}, cluster.PersistSnapshots: {nil, nil}, cluster.PersistEverySec: {"kept", nil}, cluster.PersistAlways: {"kept", "kept"},
 	} {
 		simulated(t, persistence, func(t *testing.T, ctx context.Context, c *Cluster) {
 			time.Sleep(400 * time.Millisecond) // after the early part of the second, so SyncNode must wait for the next one

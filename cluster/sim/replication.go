@@ -262,7 +262,8 @@ func (r *replication) begin() {
 // restart begins the role of a node after a crash. A replica without an append-only file loads the copy that its master
 // once sent, and so knows its place in the stream.
 func (r *replication) restart() {
-	if r.master == "" || r.s.node.Persistence() != node.PersistNone {
+	persistence := r.s.node.Persistence()
+	if r.master == "" || persistence == node.PersistEverySec || persistence == node.PersistAlways {
 		r.replID = noHistory
 	}
 	r.offset, r.heard = 0, time.Time{}

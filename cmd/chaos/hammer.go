@@ -116,7 +116,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; staged faults never overlap (default: a gap of up to one TTL); with random faults, its mean for each machine")
 	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards to test with each lock (default: none,fence-read,version, or none,version for a lock without fencing tokens)")
 	flags.StringVar(&o.Workload, "workload", o.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
-	flags.StringVar(&o.Persistence, "persistence", "", "how often Redis syncs its append-only file: none, everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
+	flags.StringVar(&o.Persistence, "persistence", "", "what Redis saves: none, snapshots, or an append-only file that it syncs everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
 	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be unreachable before it is replaced (default: 1s)")
 	flags.StringVar(&o.Accept, "accept", "", "a file with the findings to tolerate, such as foreign-release, one on each line")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)

@@ -114,7 +114,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.DurationVar(&s.Work, "work", s.Work, "how long a worker works while it has the lock")
 	flags.IntVar(&s.Hosts, "hosts", s.Hosts, "how many workers compete for the lock")
 	flags.StringVar(&s.Workload, "workload", s.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
-	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "how often Redis syncs its append-only file: none, everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
+	flags.StringVar(&s.Persistence, "persistence", s.Persistence, "what Redis saves: none, snapshots, or an append-only file that it syncs everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
 	flags.DurationVar(&s.DownAfter, "down-after", s.DownAfter, "how long a master must be unreachable before it is replaced")
 	flags.IntVar(&s.Seeds, "seeds", s.Seeds, "how many extra random timings to simulate for each lock and fault")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)

@@ -40,6 +40,8 @@ func (c *Column) isAssumed(name string, chosen []string) bool {
 	switch {
 	case !c.Theirs.lacks(name), c.isFromFlag(name), ofOurSentinels[name] != "", name == redisconf.ClusterEnabled:
 		return false
+	case name == redisconf.Save: // only the user can choose snapshots
+		return false
 	case c.Hardened && slices.Contains(hardens, name):
 		return false
 	case c.Hardened && ownNames[name] == "persistence" && c.System.Nodes == 1 && c.System.Replicas == 0:

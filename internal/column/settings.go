@@ -22,7 +22,7 @@ type Settings struct {
 // MaxTime is the longest lease, down-after and delay of a restart.
 const MaxTime = 10 * time.Minute
 
-var persistences = []string{cluster.PersistNone, cluster.PersistEverySec, cluster.PersistAlways}
+var persistences = []string{cluster.PersistNone, cluster.PersistSnapshots, cluster.PersistEverySec, cluster.PersistAlways}
 
 // Check returns an input.BadValue for the flag persistence or down-after. The caller checks the TTL.
 func (s Settings) Check() error {

@@ -42,6 +42,10 @@ type Setup struct {
 	Address *Address `json:"address,omitempty"`
 }
 
+func (s Setup) appends() bool {
+	return s.Persistence == cluster.PersistEverySec || s.Persistence == cluster.PersistAlways
+}
+
 var setupNames = []string{Hardened, "persistence", "restart_delay", "min_replicas", "down_after", "pause_writes", gapName, lagName, noWaitName}
 
 // SplitSettings returns the text for scenario.ParseLock, and the settings that it does not know: those of the

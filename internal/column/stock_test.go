@@ -46,6 +46,7 @@ func TestStockColumnNamesEachDifference(t *testing.T) {
 		want string
 	}{
 		{"single", usual, "single is stock, except: no snapshots."},
+		{"single:persistence=snapshots:restart_delay=1s", given, "single (persistence=snapshots:restart_delay=1s) is stock, except: a restart waits 1s."},
 		{"single", given, "single is stock, except: no snapshots, appendonly yes."},
 		{"single:restart_delay=auto", usual, "single (restart_delay=auto) is stock, except: no snapshots, a restart waits 3s."},
 		{"sentinel", usual, "sentinel is stock, except: no snapshots, down-after 1s (default 30s), " + sentinels + "."},

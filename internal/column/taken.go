@@ -27,7 +27,11 @@ func (c *Column) SettingsTaken() (all []string) {
 		say("%s, assumed because you gave no value: %s.", c.Theirs.Assumed)
 		say("%s, read, not tried: %s.", c.Theirs.NotTried)
 	case c.Stock:
-		say("%s is stock, except: %s.", []string{"no snapshots"}, c.unusualOnServers(), c.Times, c.procedures(), c.Setup.Address.words(), c.unusualInClient())
+		var snapshots []string
+		if c.Setup.Persistence != cluster.PersistSnapshots {
+			snapshots = []string{"no snapshots"}
+		}
+		say("%s is stock, except: %s.", snapshots, c.unusualOnServers(), c.Times, c.procedures(), c.Setup.Address.words(), c.unusualInClient())
 	default:
 		say("%s differs from the defaults: %s.", c.unusualOnServers(), c.failoverTimes(), c.procedures(), c.Setup.Address.words(), c.unusualInClient())
 	}
@@ -39,7 +43,7 @@ func (c *Column) unusualOnServers() (all []string) {
 	if s.Persistence == "" {
 		return nil
 	}
-	if s.Persistence != cluster.PersistNone {
+	if s.appends() {
 		all = append(all, "appendonly yes")
 	}
 	if s.Persistence == cluster.PersistAlways {

@@ -202,7 +202,10 @@ func (c *Column) inEffect() redisconf.Config {
 	s := c.Setup
 	limit, _ := c.Theirs.memory()
 	conf := redisconf.Config{redisconf.AppendOnly: "no", redisconf.MaxMemory: limit}
-	if s.Persistence != cluster.PersistNone {
+	if s.Persistence == cluster.PersistSnapshots {
+		conf[redisconf.Save] = redisconf.Default(redisconf.Save)
+	}
+	if s.appends() {
 		conf[redisconf.AppendOnly], conf[redisconf.AppendFsync] = "yes", s.Persistence
 	}
 	if s.Persistence == cluster.PersistAlways {

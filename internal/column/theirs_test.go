@@ -26,9 +26,10 @@ const fromFiles = "sentinel:config=redis.conf:config=sentinel.conf"
 func TestSettingsTaken(t *testing.T) {
 	writeConfs(t)
 	for text, says := range map[string][]string{
-		"redlock:hardened": {"appendonly yes", "tries=1 (redsync has 32)"},
-		"redlock:stock":    {"ran with: appendonly no, maxmemory 0, our token in the runs with a fence (token=quorum)."},
-		"sentinel:stock":   {"min-replicas-to-write 0, down-after-milliseconds 30000, failover-timeout 180000"},
+		"redlock:hardened":                   {"appendonly yes", "tries=1 (redsync has 32)"},
+		"redlock:stock":                      {"ran with: appendonly no, maxmemory 0, our token in the runs with a fence (token=quorum)."},
+		"single:stock:persistence=snapshots": {"ran with: appendonly no, save 3600 1 300 100 60 10000, maxmemory 0."},
+		"sentinel:stock":                     {"min-replicas-to-write 0, down-after-milliseconds 30000, failover-timeout 180000"},
 		fromFiles: {
 			"maxmemory 2gb, maxmemory-policy volatile-lru, min-replicas-to-write 1, min-replicas-max-lag 5, down-after-milliseconds 10000", "num-slaves 1",
 			"read, not tried: save 60 1 (snapshots count as no persistence), maxmemory-policy volatile-ttl (ran with volatile-lru), quorum 1 (ran with 2).",

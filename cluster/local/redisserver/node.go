@@ -125,17 +125,20 @@ func (n *Node) args() []string {
 	if n.spec.Role == cluster.RoleSentinel {
 		return []string{n.configFile(), "--sentinel"}
 	}
-	aof, fsync := "yes", n.persist
-	if n.persist == cluster.PersistNone {
-		aof, fsync = "no", "no"
+	files := []string{"--save", "", "--appendonly", "yes", "--appendfsync", n.persist}
+	switch n.persist {
+	case cluster.PersistNone:
+		files = []string{"--save", "", "--appendonly", "no", "--appendfsync", "no"}
+	case cluster.PersistSnapshots:
+		files = nil // the defaults of the server
 	}
 	var debug []string // for DEBUG SLEEP: see Slowness; older servers always allow it
 	if !before7(n.program) {
 		debug = []string{"--enable-debug-command", "local"}
 	}
-	return append(slices.Concat([]string{n.configFile()}, n.peerArgs(), n.shardArgs(), debug),
+	return append(slices.Concat([]string{n.configFile()}, n.peerArgs(), n.shardArgs(), debug, files),
 		"--bind", "127.0.0.1", "--port", strconv.Itoa(n.Port.Number), "--protected-mode", "yes",
-		"--dir", n.dir, "--save", "", "--appendonly", aof, "--appendfsync", fsync,
+		"--dir", n.dir,
 		"--databases", strconv.Itoa(max(1, n.spec.Databases)), "--daemonize", "no", "--loglevel", "notice", "--logfile", "",
 		// A process title would overwrite the environment, which contains the Mark.
 		"--set-proc-title", "no",

@@ -67,6 +67,8 @@ func (n *Node) Sync(ctx context.Context) (string, error) {
 	switch n.persist {
 	case cluster.PersistNone:
 		return "persistence none: nothing is on disk", nil
+	case cluster.PersistSnapshots:
+		return "persistence snapshots: there is no file to sync", nil
 	case cluster.PersistAlways:
 		return "persistence always: synced before each reply", nil
 	}
@@ -124,6 +126,8 @@ func (n *Node) CutPower(ctx context.Context) (string, error) {
 			return "", err
 		case n.persist == cluster.PersistNone:
 			return proof + ", nothing was on disk", nil
+		case n.persist == cluster.PersistSnapshots:
+			return proof + ", only its last snapshot was on disk", nil
 		case n.persist == cluster.PersistAlways:
 			return proof + ", 0 bytes of its file were not synced", nil
 		case unsure != nil:

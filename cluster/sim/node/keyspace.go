@@ -155,7 +155,11 @@ type undo struct {
 
 // remember keeps the old value of a key that is about to change. A power loss restores the old
 // value if the new value is not synced yet. This can happen only with PersistEverySec.
+// With PersistSnapshots, remember only counts the change.
 func (n *Node) remember(key string) {
+	if n.options.Persistence == PersistSnapshots {
+		n.rdb.changes++
+	}
 	if n.options.Persistence != PersistEverySec {
 		return
 	}

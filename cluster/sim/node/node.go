@@ -13,9 +13,10 @@ import (
 
 // Kinds of persistence. The values are those of package cluster.
 const (
-	PersistNone     = "none"     // nothing is saved: a restart loses all keys
-	PersistEverySec = "everysec" // an append-only file, synced at each whole second of the node's clock
-	PersistAlways   = "always"   // an append-only file, synced before each reply
+	PersistNone      = "none"      // nothing is saved: a restart loses all keys
+	PersistSnapshots = "snapshots" // a restart loses the writes since the last snapshot
+	PersistEverySec  = "everysec"  // an append-only file, synced at each whole second of the node's clock
+	PersistAlways    = "always"    // an append-only file, synced before each reply
 )
 
 // Options of a node. The zero value is a node without persistence.
@@ -49,6 +50,7 @@ type Node struct {
 	keys    map[string]*entry
 	scripts map[string]*script.Script // by SHA1
 	undo    undo
+	rdb     rdb
 	role    role
 
 	session   *Session   // the session of the current command
@@ -60,10 +62,10 @@ func New(o Options) *Node {
 	switch o.Persistence {
 	case "":
 		o.Persistence = PersistNone
-	case PersistNone, PersistEverySec, PersistAlways:
+	case PersistNone, PersistSnapshots, PersistEverySec, PersistAlways:
 	default:
-		panic(fmt.Sprintf("node %q: unknown persistence %q, expected %s, %s or %s",
-			o.Name, o.Persistence, PersistNone, PersistEverySec, PersistAlways))
+		panic(fmt.Sprintf("node %q: unknown persistence %q, expected %s, %s, %s or %s",
+			o.Name, o.Persistence, PersistNone, PersistSnapshots, PersistEverySec, PersistAlways))
 	}
 	n := &Node{options: o, clock: newClock(), keys: map[string]*entry{}}
 	n.start()
@@ -107,8 +109,12 @@ func (n *Node) resolve(argv []string) (*command, resp.Error) {
 
 // tick sets the time for one command. During a script, the time does not change.
 func (n *Node) tick() {
+	before := n.now
 	n.real = time.Now()
 	n.now = n.clock.at(n.real).UnixMilli()
+	if n.rdb.changes > 0 {
+		n.saveIfDue(before)
+	}
 }
 
 // Up reports whether the node answers.
@@ -130,8 +136,8 @@ func (n *Node) RunID() string {
 }
 
 // Crash ends the node like SIGKILL. With an append-only file no key is lost, because the page cache
-// survives. Without such a file, all keys are lost. The script cache is always lost. On a node that
-// is down, Crash does nothing.
+// survives. Without such a file, only the last snapshot is left, if there is one. The script cache is
+// always lost. On a node that is down, Crash does nothing.
 func (n *Node) Crash() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -144,14 +150,18 @@ func (n *Node) crash() {
 	}
 	n.up, n.role.replica = false, false // REPLICAOF is not saved, so the node starts again as a master
 	n.scripts = nil
-	if n.options.Persistence == PersistNone {
+	switch n.options.Persistence {
+	case PersistNone:
 		n.keys = map[string]*entry{}
+	case PersistSnapshots:
+		n.tick()
+		n.keys, n.rdb.changes = cloneKeys(n.rdb.keys), 0
 	}
 }
 
 // PowerLoss is a Crash that also loses the page cache. If the append-only file is synced every
 // second, the writes since the last whole second are lost. PowerLoss also has this effect on a node
-// that has already crashed. It returns the number of keys that changed.
+// that has already crashed. It returns the number of keys that changed, or 0 with snapshots.
 func (n *Node) PowerLoss() (lost int) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -165,13 +175,13 @@ func (n *Node) PowerLoss() (lost int) {
 	return lost
 }
 
-// LoseDisk is a Crash that also loses the append-only file.
+// LoseDisk is a Crash that also loses the append-only file and the snapshot.
 func (n *Node) LoseDisk() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.crash()
 	n.keys = map[string]*entry{}
-	n.undo = undo{}
+	n.undo, n.rdb = undo{}, rdb{}
 }
 
 // Start starts a node that is down, under a new run id. On a node that is up
@@ -187,6 +197,7 @@ func (n *Node) Start() {
 func (n *Node) start() {
 	n.up = true
 	n.starts++
+	n.rdb.savedAt = n.clock.at(time.Now()).UnixMilli()
 	sum := sha1.Sum(fmt.Appendf(nil, "%d/%s/%d", n.options.Seed, n.options.Name, n.starts))
 	n.runID = hex.EncodeToString(sum[:])
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -20,6 +21,7 @@ func TestCrash(t *testing.T) {
 	}{
 		{"", nil, nil},
 		{PersistNone, nil, nil},
+		{PersistSnapshots, nil, nil},
 		{PersistEverySec, "v", nil},
 		{PersistAlways, "v", "v"},
 	} {
@@ -169,4 +171,30 @@ func TestUnknownPersistence(t *testing.T) {
 		}
 	}()
 	New(Options{Persistence: "sometimes"})
+}
+
+func TestSnapshotsFollowTheSavePoints(t *testing.T) {
+	for _, c := range []struct {
+		writes int
+		after  time.Duration
+	}{{1, time.Hour}, {98, time.Hour}, {100, 5 * time.Minute}, {10_000, time.Minute}} {
+		for wait, kept := range map[time.Duration]any{c.after - time.Second: nil, c.after + time.Second: "old"} {
+			bubble(t, fmt.Sprint(c.writes, " writes and ", wait), func(t *testing.T) {
+				n := New(Options{Persistence: PersistSnapshots})
+				for range c.writes {
+					n.Do("SET", "k", "old")
+				}
+				time.Sleep(wait)
+				n.Do("SET", "k", "new")
+				n.Crash()
+				n.Start()
+				want(t, n, kept, "GET", "k")
+				n.LoseDisk()
+				n.Start()
+				n.Crash()
+				n.Start()
+				want(t, n, nil, "GET", "k")
+			})
+		}
+	}
 }

@@ -77,11 +77,7 @@ type Snapshot struct {
 func (n *Node) Snapshot() Snapshot {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	s := Snapshot{keys: make(map[string]*entry, len(n.keys))}
-	for key, e := range n.keys {
-		s.keys[key] = e.clone()
-	}
-	return s
+	return Snapshot{keys: cloneKeys(n.keys)}
 }
 
 // Load replaces all keys by those of a snapshot.
@@ -97,6 +93,9 @@ func (n *Node) Load(s Snapshot) {
 	}
 	for key, e := range s.keys {
 		n.put(key, e.clone())
+	}
+	if n.options.Persistence == PersistSnapshots { // a replica receives the copy as its file
+		n.rdb.keys = cloneKeys(s.keys)
 	}
 }
 

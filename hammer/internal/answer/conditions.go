@@ -101,6 +101,8 @@ func persistence(l *tally.Lock) string {
 	switch l.Persistence {
 	case cluster.PersistNone:
 		return "Persistence is none for %s (stock: snapshots). See --persistence."
+	case cluster.PersistSnapshots:
+		return "Persistence is snapshots for %s, as in stock Redis."
 	case cluster.PersistEverySec, cluster.PersistAlways:
 		return "Persistence is " + l.Persistence + " for %s (stock: snapshots)."
 	}

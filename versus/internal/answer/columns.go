@@ -46,7 +46,7 @@ func setups(t *result.Table) []string {
 		switch {
 		case l.IsUsers():
 			return ""
-		case l.Stock && l.Setup.Persistence == cluster.PersistNone:
+		case l.Stock && (l.Setup.Persistence == cluster.PersistNone || l.Setup.Persistence == cluster.PersistSnapshots):
 			return "the defaults of Redis and of the client, with our times"
 		case l.Setup.Persistence != "" && !l.Setup.NoEviction:
 			return strings.Join(append(l.Safeguards(), "a memory limit with allkeys-lru"), ", ")

@@ -44,7 +44,7 @@ func interventions(t *result.Table) []string {
 		"A holder that does less can fail in each row.", t.Settings.Hold())
 	return append([]string{holder, "Each client retries at its own pace, so that their tries do not coincide. Outages can be longer if they do."}, notesOn(t, []note{
 		{syncsEachSecond, "a kill loses no write, because a run first stops the syncs with CONFIG SET. So a restart is also tried with a slow disk, where it does. Before a power loss, a run forces one sync."},
-		{isRedis, "the servers take no snapshots. A snapshot is almost always older than a lock, so it would not save one."},
+		{func(l *result.Lock) bool { return isRedis(l) && l.Setup.Persistence != cluster.PersistSnapshots }, "the servers take no snapshots. A snapshot is almost always older than a lock, so it would not save one."},
 		{func(l *result.Lock) bool { return isRedis(l) && !l.Setup.NoEviction }, "to fill a server, a run lowers maxmemory with CONFIG SET. Yours evicts the lock only when it is full."},
 		{func(l *result.Lock) bool { return isRedis(l) && isReal }, "a server pauses its writes for a moment while a run sets its clock. An observer reads its replication stream, but never counts as a replica."},
 		{hasShortTimers, "each Sentinel has another down-after, so that the first election succeeds. They poll faster than by default, with failover-timeout 2s, a TILT of 0.5s and parallel-syncs 2. " +
