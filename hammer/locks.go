@@ -92,7 +92,7 @@ func timesOf(all []*lock, s tally.Settings) plan.Times {
 }
 
 func (c *Call) setupOf(l *lock) tally.Setup {
-	s := tally.Setup{Machines: l.Machines, Settings: l.SettingsTaken(), AgainstSilence: againstSilence(l)}
+	s := tally.Setup{Machines: l.Machines, Client: l.Client, Settings: l.SettingsTaken(), AgainstSilence: againstSilence(l)}
 	s.OurClient = !l.External() && (l.System.OneAddress || c.staging != nil)
 	s.Lags, s.AddressGap = l.target().Lags, l.target().Gap
 	if s.AddressGap > 0 {

@@ -95,6 +95,17 @@ func TestReleasedLibraries(t *testing.T) {
 	}
 }
 
+func TestLibrariesFollowTheMasterOfSentinel(t *testing.T) {
+	testtier.In(t, testtier.Languages)
+	const locks = "redis-py:nodes=sentinel,redis-py:kind=asyncio:nodes=sentinel,python-redis-lock:nodes=sentinel," +
+		"node-redlock:nodes=sentinel,redis-semaphore:nodes=sentinel"
+	c := newUser(t).chaos("hammer", "--locks", locks, "--faults", "crash", "--guard", "none", "--for", "15s")
+	c.expect(t, results.ExitExpected, "ioredis")
+	if back := strings.Count(c.out.String(), "back in "); back != 5 {
+		t.Errorf("%d of 5 locks came back:\n%s", back, &c.out)
+	}
+}
+
 // The name of a scenario says nothing about its library, so each answer must.
 func TestAnswersNameTheLibrary(t *testing.T) {
 	testtier.In(t, testtier.Languages)

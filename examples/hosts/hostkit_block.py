@@ -41,32 +41,44 @@ def redis_clients(init: dict[str, Any], **options: Any) -> list[Any]:
     Each client has the retries of Redis.from_url(url, **options): none, unless the options ask for them. As in
     redis.Sentinel, the Sentinels get sentinel_kwargs, or else only the options that begin with socket_.
     """
+    if init.get("sentinel"):
+        return [sentinel_client("redis", init, **options)]
     redis = importlib.import_module("redis")  # the rest of the kit needs no package
     options["password"] = init.get("password")
-    min_other_sentinels = options.pop("min_other_sentinels", 0)
+    options.pop("min_other_sentinels", None)
+    options.pop("sentinel_kwargs", None)
+    if redis.VERSION >= (6,):
+        options.setdefault("retry", None)  # Redis() would add retries, unlike from_url and master_for
+    return [redis.Redis(*_host_and_port(address), **options) for address in init["nodes"]]
+
+
+def sentinel_client(package: str, init: dict[str, Any], **options: Any) -> Any:
+    """Returns Sentinel(..., **options).master_for(...) of the package redis or redis.asyncio."""
+    group = init["sentinel"]
+    options["password"] = init.get("password")
     sentinel_kwargs = options.pop("sentinel_kwargs", None)
-
-    def pair(address: str) -> tuple[str, int]:
-        host, port = address.rsplit(":", 1)
-        return host, int(port)
-
-    group = init.get("sentinel")
-    if not group:
-        if redis.VERSION >= (6,):
-            options.setdefault("retry", None)  # Redis() would add retries, unlike from_url and master_for
-        return [redis.Redis(*pair(address), **options) for address in init["nodes"]]
     if sentinel_kwargs is None:
         sentinel_kwargs = {name: value for name, value in options.items() if name.startswith("socket_")}
-    sentinel = redis.Sentinel(
-        [pair(address) for address in group["sentinels"]],
-        min_other_sentinels=min_other_sentinels,
+    sentinel = importlib.import_module(package + ".sentinel").Sentinel(
+        [_host_and_port(address) for address in group["sentinels"]],
         sentinel_kwargs={**sentinel_kwargs, "password": options["password"]},
         **options,
     )
     discover = sentinel.discover_master
-    # A worker reaches each server only through a proxy of chaos.
-    sentinel.discover_master = lambda name: pair(group["addresses"]["{}:{}".format(*discover(name))])
-    return [sentinel.master_for(group["master"])]
+
+    def proxy_of(master: tuple[str, int]) -> tuple[str, int]:  # a worker reaches each server only through a proxy of chaos
+        return _host_and_port(group["addresses"]["{}:{}".format(*master)])
+
+    async def discover_async(name: str) -> tuple[str, int]:
+        return proxy_of(await discover(name))
+
+    sentinel.discover_master = discover_async if package == "redis.asyncio" else lambda name: proxy_of(discover(name))
+    return sentinel.master_for(group["master"])
+
+
+def _host_and_port(address: str) -> tuple[str, int]:
+    host, port = address.rsplit(":", 1)
+    return host, int(port)
 
 
 def serve_block(open: Callable[[dict[str, Any]], Any], *refusals: type[BaseException], **can: Any) -> None:

@@ -12,6 +12,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"lockchaos/cluster"
+	"lockchaos/libraries"
 	"lockchaos/locks"
 	"lockchaos/scenario"
 )
@@ -24,6 +25,8 @@ type Column struct {
 	Head     string `json:"head,omitempty"`
 	Variant  string `json:"variant,omitempty"`
 	Topology string `json:"topology"`
+	// Client is the library that talks to Redis. It is "" for a user's adapter, and for another service.
+	Client string `json:"client,omitempty"`
 	// Servers counts processes. A Sentinel shares a machine with a Redis.
 	Servers  int `json:"servers"`
 	Machines int `json:"machines,omitempty"`
@@ -117,7 +120,7 @@ func parse(text string, s Settings) (*Column, error) {
 	}
 	redis := c.System.Nodes + c.System.Replicas
 	c.Topology, c.Machines = topology(c.System), max(redis, c.System.Sentinels)
-	c.Servers = redis + c.System.Sentinels
+	c.Servers, c.Client = redis+c.System.Sentinels, c.client()
 	c.Name = scenario.Word(strings.Join(append([]string{lock.Name()}, shown(chosen)...), "-"))
 	c.Name = c.Name[:min(len(c.Name), maxName)]
 	c.Variant = strings.Join(shown(chosen), ":")
@@ -134,6 +137,20 @@ func parse(text string, s Settings) (*Column, error) {
 func (c *Column) nameLibrary(text string, chosen []string) {
 	c.Head, _, _ = strings.Cut(c.Lock.Title(), ",")
 	c.Variant = cmp.Or(strings.Join(append(strings.Split(text, ":")[1:], chosen...), ":"), Plain)
+}
+
+func (c *Column) client() string {
+	if h, _ := libraries.OfCommand(c.Command); h != nil && c.System.Service == "" {
+		client, _, _ := h.Mend("")
+		return client
+	}
+	switch {
+	case c.External(), c.System.Service != "":
+		return ""
+	case usesRedsync(c.System):
+		return "Go's redsync"
+	}
+	return "go-redis"
 }
 
 // addOptions adds our token, unless the column says otherwise.

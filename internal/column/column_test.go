@@ -99,3 +99,18 @@ func TestEachSentinelNeedsAMachine(t *testing.T) {
 		t.Errorf("%+v, %v", c, err)
 	}
 }
+
+func TestColumnKnowsItsClient(t *testing.T) {
+	for text, want := range map[string]string{
+		"sentinel":                       "go-redis",
+		"redlock:hardened":               "Go's redsync",
+		"redis-py@8.2.1:nodes=sentinel":  "redis-py",
+		"redis-semaphore:nodes=sentinel": "ioredis",
+		"nodes=sentinel python3 my.py":   "",
+		"etcd":                           "",
+	} {
+		if c, err := parse(text, usual); err != nil || c.Client != want {
+			t.Errorf("%s: %+v, %v, expected %q", text, c, err, want)
+		}
+	}
+}

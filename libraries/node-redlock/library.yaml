@@ -8,7 +8,7 @@ host: redlock.cjs
 client: ioredis
 needs:
   - packages: [ioredis@5.8.2]
-nodes: ["1", "3", "5"]
+nodes: ["1", sentinel, "3", "5"]
 forms:
   - {name: acquire, about: the caller extends and releases}
   - {name: using, about: the library renews the lease}

@@ -2,9 +2,10 @@
 'use strict';
 const { Redis } = require('ioredis');
 const { serve, Unsupported, ENDLESS } = require('./hostkit.cjs');
+const { redisOptions } = require('./hostkit_block.cjs');
 
 /**
- * @typedef {{nodes: string[], password?: string, ttl_ms: number, options?: Record<string, number>}} Init
+ * @typedef {import('./hostkit.cjs').Init & {options?: Record<string, number>}} Init
  * @typedef {{wait_ms: number, ttl_ms: number}} Ask
  * @typedef {{value: string, expiration: number, extend(ms: number): Promise<Lock>, release?(): Promise<unknown>, unlock?(): Promise<unknown>}} Lock
  */
@@ -112,7 +113,7 @@ serve(async (/** @type {Init} */ init) => {
   if (!own) can.scaled = options.retryDelay || retryDelay === 200 ? 'retryJitter 0' : `retryDelay ${retryDelay} ms (usually 200), retryJitter 0`;
   const { commandTimeout, socketTimeout } = options;
   const reconnectOnError = options.reconnectOnError ? (/** @type {Error} */ error) => error.message.includes('READONLY') : null;
-  const clients = init.nodes.map((node) => new Redis(`redis://${node}`, { password: init.password, commandTimeout, socketTimeout, reconnectOnError }));
+  const clients = redisOptions(init).map((server) => new Redis({ ...server, commandTimeout, socketTimeout, reconnectOnError }));
   for (const client of clients) client.on('error', (error) => console.error(String(error)));
   return (/** @type {string} */ name, /** @type {Ask} */ ask) => {
     const ttl = Math.round(ask.ttl_ms);

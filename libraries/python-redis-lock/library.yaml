@@ -8,6 +8,7 @@ host: redis_lock_host.py
 client: redis-py
 needs:
   - packages: [redis@8.2.1]
+nodes: ["1", sentinel]
 forms:
   - {name: renew, about: with auto_renewal}
   - {name: extend, about: the caller extends}

@@ -11,6 +11,7 @@ from typing import Any, Callable, Optional, cast
 import redis
 import redis_lock
 from hostkit import ENDLESS, Grant, serve
+from hostkit_block import sentinel_client
 from redis.backoff import ConstantBackoff
 from redis.retry import Retry
 
@@ -18,7 +19,8 @@ RENEWS = sys.argv[1:] != ["extend"]
 POLL_MS = 100
 RETRY_MS = 100
 # serve needs the abilities before it reads init, which is the first line.
-SCALES = b'"own_timeouts"' not in cast(io.BufferedReader, sys.stdin.buffer).peek()
+INIT = cast(io.BufferedReader, sys.stdin.buffer).peek()
+SCALES = b'"own_timeouts"' not in INIT and b'"sentinels"' not in INIT  # a client from master_for has no back-off
 
 
 def open_client(init: dict[str, Any]) -> Callable[..., Optional[Grant]]:
@@ -27,7 +29,10 @@ def open_client(init: dict[str, Any]) -> Callable[..., Optional[Grant]]:
     settings: dict[str, Any] = {"socket_timeout": timeout / 1000} if timeout else {}
     if init.get("options", {}).get("retry_on_readonly"):
         settings["retry_on_error"] = [redis.exceptions.ReadOnlyError]
-    client = redis.StrictRedis(host, int(port), password=init.get("password"), **settings)
+    if init.get("sentinel"):
+        client = sentinel_client("redis", init, **settings)
+    else:
+        client = redis.StrictRedis(host, int(port), password=init.get("password"), **settings)
     if SCALES:
         retry = client.get_retry()  # by default, its pauses grow to a whole lease
         client.set_retry(Retry(ConstantBackoff(RETRY_MS / 1000), retry.get_retries()))

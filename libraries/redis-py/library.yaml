@@ -6,6 +6,7 @@ version: 8.2.1
 oldest: 2.10.6
 host: redis_py_host.py
 client: redis-py
+nodes: ["1", sentinel]
 forms:
   - {name: acquire, about: acquire and release}
   - {name: with, about: the statement with}

@@ -12,6 +12,7 @@ from typing import Any, Callable, Optional
 
 import redis
 from hostkit import ENDLESS, Grant, awaited, on_cancel, serve
+from hostkit_block import sentinel_client
 
 FORM = sys.argv[1] if len(sys.argv) > 1 else "acquire"
 POLL_MS = 100  # the default of sleep
@@ -26,7 +27,10 @@ def connect(module: Any, init: dict[str, Any]) -> Any:
     settings: dict[str, Any] = {"socket_timeout": timeout / 1000} if timeout else {}
     if init.get("options", {}).get("retry_on_readonly"):
         settings["retry_on_error"] = [redis.exceptions.ReadOnlyError]
-    client = module.StrictRedis(host=host, port=int(port), password=init.get("password"), **settings)
+    if init.get("sentinel"):
+        client = sentinel_client(module.__name__, init, **settings)
+    else:
+        client = module.StrictRedis(host=host, port=int(port), password=init.get("password"), **settings)
     if "retries" in init.get("options", {}):
         retry, backoff = (importlib.import_module(name) for name in (module.__name__ + ".retry", "redis.backoff"))
         client.set_retry(retry.Retry(backoff.NoBackoff(), init["options"]["retries"]))

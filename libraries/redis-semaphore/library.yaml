@@ -8,6 +8,7 @@ host: semaphore.cjs
 client: ioredis
 needs:
   - packages: [ioredis@5.8.2]
+nodes: ["1", sentinel]
 lease: 10s
 forms:
   - {name: mutex, about: Mutex}

@@ -4,9 +4,10 @@
 const { Redis } = require('ioredis');
 const library = require('redis-semaphore');
 const { serve, Unsupported, ENDLESS } = require('./hostkit.cjs');
+const { redisOptions } = require('./hostkit_block.cjs');
 
 /**
- * @typedef {{nodes: string[], password?: string, options?: Record<string, number>}} Init
+ * @typedef {import('./hostkit.cjs').Init & {options?: Record<string, number>}} Init
  * @typedef {{wait_ms: number, ttl_ms: number, signal?: AbortSignal}} Ask
  */
 
@@ -34,7 +35,7 @@ serve(async (/** @type {Init} */ init) => {
   const retryInterval = settings.retryInterval ?? (own ? 10 : 50);
   Object.assign(can, { poll_ms: retryInterval, scaled: settings.retryInterval || own ? '' : `retryInterval ${retryInterval} ms (usually 10)` });
   const reconnectOnError = reconnects ? (/** @type {Error} */ error) => error.message.includes('READONLY') : null;
-  const clients = init.nodes.map((node) => new Redis(`redis://${node}`, { password: init.password, commandTimeout, socketTimeout, reconnectOnError }));
+  const clients = redisOptions(init).map((server) => new Redis({ ...server, commandTimeout, socketTimeout, reconnectOnError }));
   for (const client of clients) client.on('error', (error) => console.error(String(error)));
   return async (/** @type {string} */ name, /** @type {Ask} */ ask) => {
     let lost = false;

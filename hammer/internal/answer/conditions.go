@@ -3,6 +3,7 @@ package answer
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/cluster"
@@ -36,7 +37,7 @@ func (t table) conditions() []string {
 		all = append(all, "The --work can outlast the lease. Unless the lock renews it, that worker then works beside the next holder, without any fault. "+
 			"Our workers check their lease and skip the write, so the table does not count that.")
 	}
-	return slices.Concat(all, t.slowerWorkers(), t.byValue(t.slowerTry), []string{onAddedTokens(t.r)}, t.onBareMajorities())
+	return slices.Concat(all, t.clients(), t.slowerWorkers(), t.byValue(t.slowerTry), []string{onAddedTokens(t.r)}, t.onBareMajorities())
 }
 
 // byValue joins the locks that have the same sentence. The sentence has a %s for their names, or is "".
@@ -52,6 +53,19 @@ func (t table) byValue(sentence func(*tally.Lock) string) (all []string) {
 		all = append(all, fmt.Sprintf(sentence(l), plural.List(same, "and")))
 	}
 	return all
+}
+
+func (t table) clients() []string {
+	all := t.byValue(func(l *tally.Lock) string {
+		if strings.Contains(l.Name, l.Client) { // the client is unknown, or named already
+			return ""
+		}
+		return l.Client + " for %s"
+	})
+	if all == nil {
+		return nil
+	}
+	return []string{"Clients: " + strings.Join(all, "; ") + "."}
 }
 
 func downAfter(l *tally.Lock) string {

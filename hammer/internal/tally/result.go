@@ -127,6 +127,8 @@ type Setup struct {
 	HasShortTimers bool `json:"short_timers,omitempty"`
 	// HasOwnSettings is set if the servers have :stock or the user's settings.
 	HasOwnSettings bool `json:"own_settings,omitempty"`
+	// Client is the library that talks to Redis, if we know it.
+	Client string `json:"client,omitempty"`
 	// Voters is the number of servers of a lock that needs a majority of them.
 	Voters int `json:"voters,omitempty"`
 	// NotApplicable has the kinds of fault for which the lock has no part to hit.

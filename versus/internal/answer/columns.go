@@ -41,7 +41,7 @@ func head(l *result.Lock) string { return cmp.Or(l.Head, l.Name) }
 
 // setups says what a reader must know to compare the columns: their servers and safeguards, and the user's settings.
 func setups(t *result.Table) []string {
-	all := byLock(t.Locks, func(l *result.Lock) string { return l.Topology })
+	all := byLock(t.Locks, func(l *result.Lock) string { return strings.Join(sentences(l.Topology, l.Client), ", through ") })
 	all = append(all, byLock(t.Locks, func(l *result.Lock) string {
 		switch {
 		case l.IsUsers():
