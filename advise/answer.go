@@ -112,8 +112,8 @@ func (r Row) frequency() string {
 // unproven is the warning above runs that contradict the guide.
 const unproven = "NOT PROVEN: these runs do not show what the guide says. Do not rely on its advice."
 
-// whichLock has the second step of the advice of versus.
-const whichLock = "If you use a lock, take the one with the fewest machines whose outages you can bear. More machines shorten an outage, but a paused holder breaks Sentinel and Redlock too: see chaos versus."
+// whichLock has the rule by which hammer chooses.
+const whichLock = "If you use a lock, take the fewest machines whose minutes without work a year fit your budget: chaos hammer counts them. A paused holder breaks Sentinel and Redlock too."
 
 // Text writes the code, and about ten lines around it.
 func (a *Answer) Text(w io.Writer) error {

@@ -101,7 +101,7 @@ func (c *Causes) summary() []string {
 	if c.quorum > 1 {
 		return []string{line + "."}
 	}
-	return []string{line + ".", fmt.Sprintf("Redlock would remove at most %s %% of these double runs. It does not help against expired leases.", number(max(0.001, 100*c.Redlock)))}
+	return []string{line + ".", fmt.Sprintf("Redlock would remove at most %s %% of these double runs. It does not help against expired leases. To choose a lock, run chaos hammer.", number(max(0.001, 100*c.Redlock)))}
 }
 
 func (c *Causes) notes() []string {

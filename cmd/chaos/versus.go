@@ -46,7 +46,7 @@ func newVersusFlags() *versusFlags {
 
 func versusCommand() *cobra.Command { return newVersusFlags().command() }
 
-const versusHelp = `versus runs every lock under the same faults, and shows which faults can give the lock to two workers. It first simulates each fault at many moments. If the lock breaks, it repeats that case on real servers. It prints a recommendation and a table of the failures. It also writes one HTML page that you can attach to a design review.
+const versusHelp = `versus runs every lock under the same faults, and shows which faults can give the lock to two workers. It first simulates each fault at many moments. If the lock breaks, it repeats that case on real servers. It prints a table of the failures, a guard for your data, and the hammer command that chooses a lock. It also writes one HTML page that you can attach to a design review.
 
 A built-in Redis lock without settings is called plain. It has the defaults of Redis and of its client, except for shorter failover times.
 
@@ -81,7 +81,7 @@ Exit codes:
 func (f *versusFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "versus",
-		Short: "Find the worst case for each lock, and recommend one",
+		Short: "Find the worst case for each lock, and its fix",
 		Long:  versusHelp + seeManual("choose"),
 		Example: `  chaos versus
   chaos versus --on sim

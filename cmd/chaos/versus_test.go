@@ -23,8 +23,8 @@ func TestVersus(t *testing.T) {
 	if !strings.HasPrefix(c.out.String(), "1. If two holders at once would damage data, a lock is not enough") {
 		t.Errorf("the standard output does not begin with the conclusion:\n%s", c.out.String())
 	}
-	if lines := strings.Count(c.out.String(), "\n"); lines > 100 || !strings.Contains(c.out.String(), "If the lock must stay available, take hardened redlock.") {
-		t.Errorf("expected the choices in at most 100 lines, got %d:\n%s", lines, c.out.String())
+	if lines := strings.Count(c.out.String(), "\n"); lines > 100 || !strings.Contains(c.out.String(), "which lock: ") {
+		t.Errorf("expected the command of hammer in at most 100 lines, got %d:\n%s", lines, c.out.String())
 	}
 	for line := range strings.SplitSeq(c.out.String(), "\n") {
 		isCopied := strings.Contains(line, " --locks ") || strings.HasPrefix(line, "page: ")

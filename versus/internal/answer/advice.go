@@ -17,13 +17,17 @@ import (
 type point struct {
 	Text  string
 	Items []string
+	// Command is a call that the point asks for.
+	Command string
 	// isDetail is set if a terminal shows the point only with -v.
 	isDetail bool
 }
 
-func (p point) String() string { return strings.Join(append([]string{p.Text}, p.Items...), " ") }
+func (p point) String() string {
+	return strings.Join(slices.Concat([]string{p.Text}, p.Items, sentences(p.Command)), " ")
+}
 
-// advice says how to protect the data, which lock to take, and what more machines buy. It is empty if no lock has
+// advice says how to protect the data, how to choose a lock, and what more machines buy. It is empty if no lock has
 // failed, as after an early interrupt.
 func advice(t *result.Table) []point {
 	if !slices.ContainsFunc(t.Locks, hasFailed) {

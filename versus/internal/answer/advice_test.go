@@ -3,10 +3,12 @@ package answer
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"lockchaos/internal/remedy"
 	"lockchaos/report"
 	"lockchaos/results"
+	"lockchaos/scenario"
 	"lockchaos/versus/internal/result"
 )
 
@@ -30,24 +32,20 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 		c := table.Row("clock-jump").Cells[redlock]
 		c.Answer, c.Search.Only = result.TwoHolders, result.When(result.Race, "with a bare majority")
 	}
-	stalls := func(table *result.Table) { table.Row("hangs").Cells[redlock].Traffic.Whole = true }
-	disturbed := func(table *result.Table) { table.Row("hangs").Cells[redlock].Busy = true }
 	jump := answer("clock-jump", single, result.TwoHolders)
 	for name, c := range map[string]struct {
 		changes     []change
 		says, omits string
 	}{
 		"the guard of the workload":  {nil, `each lock failed in the row "holder checks, then pauses". Guard the data with a unique key for the order`, "fence"},
-		"an outage names its load":   {nil, "If the lock must stay available, take redlock. It needs 5 machines, and has no outage if a server dies or hangs. Clients that ask at once", "failover"},
-		"a hung server is worse":     {[]change{stalls}, "take single. It needs 1 machine, and has an outage until the server is back", "take redlock"},
-		"an unknown outage":          {[]change{disturbed}, "Consider redlock. It needs 5 machines. Its outage was not measured.", "stay available"},
+		"hammer chooses the lock":    {nil, "hammer --locks 'single,redlock' --ttl 3s", "that these runs support"},
 		"machines buy no safety":     {nil, "redlock is safer in no row.", "did not fail"},
 		"machines buy safety":        {[]change{jump}, `redlock is safer: it did not fail in "a server's clock jumps".`, "no row"},
 		"a failure keeps its need":   {[]change{jump, inARace}, `redlock is safer in "a server's clock jumps": there, it failed only with a bare majority.`, "no row"},
 		"so does a further failure":  {[]change{inARace}, `redlock is less safe: it failed in "a server's clock jumps", with a bare majority.`, "only with"},
-		"failures choose no lock":    {[]change{jump}, "whose outages you can accept: If the work can wait for a repair, take single.", "less often"},
-		"it fails without a fault":   {[]change{answer("no-fault", single, result.TwoHolders)}, "that these runs support: If the lock must stay available, take redlock", "take single"},
-		"nobody gets the lock":       {[]change{answer("dies", single, result.NeverGranted)}, "that these runs support: If the lock must stay available, take redlock", "take single"},
+		"failures choose no lock":    {[]change{jump}, "hammer --locks 'single,redlock' ", "take redlock"},
+		"it fails without a fault":   {[]change{answer("no-fault", single, result.TwoHolders)}, "hammer --locks redlock ", "single,"},
+		"nobody gets the lock":       {[]change{answer("dies", single, result.NeverGranted)}, "hammer --locks redlock ", "single,"},
 		"a lock has not failed":      {[]change{answer("paused", redlock, result.Unclear)}, "do not rely on a lock: single failed here", "each lock failed"},
 		"an undecided cell":          {[]change{jump, answer("clock-jump", redlock, result.Unclear)}, "in the runs that were decided", "did not fail"},
 		"only a fence protects":      {[]change{damage(2, 3)}, "Guard the data with a fence on reads and writes", "unique key"},
@@ -64,11 +62,17 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 	}
 }
 
-func TestNoChoiceAmongEquals(t *testing.T) {
-	for _, locks := range [][]string{{"sentinel:stock"}, {"single", "single:hardened"}} {
-		if text := terminal(t, answered(t, result.Defaults(), "dies paused", isPaused, locks...), false); strings.Contains(text, "take the lock") {
-			t.Error(text)
-		}
+func TestHammerGetsTheSameSettings(t *testing.T) {
+	s := result.Defaults()
+	s.TTL, s.Work, s.Persistence, s.GivenDownAfter = 8*time.Second, time.Second, "snapshots", s.DownAfter
+	a := answered(t, s, "dies paused", isPaused, "single", "sentinel:stock")
+	a.World = scenario.Simulation
+	const want = "hammer --locks 'single,sentinel:stock' --ttl 8s --persistence snapshots --down-after 1s --work 1s --on sim\n"
+	if text := terminal(t, reloaded(t, a), false); !strings.Contains(text, want) {
+		t.Error(text)
+	}
+	if text := terminal(t, answered(t, s, "dies paused", isPaused, "single"), false); strings.Contains(text, "which lock") {
+		t.Errorf("one lock is no choice:\n%s", text)
 	}
 }
 
@@ -105,7 +109,7 @@ func TestEarlierTableLosesItsHarmfulLines(t *testing.T) {
 	restarts.Cells[0].Remedy = &result.Remedy{Lines: []string{"a harmful line"}, Answer: result.OneHolder}
 	restarts.Cells[1].Search.Only = &result.Condition{Short: "8s", Words: "with a TTL of 8s"}
 	for format, text := range allFormats(t, reloaded(t, a)) {
-		for words, shown := range map[string]bool{"Take redlock": false, "a harmful line": false, "some of them did harm": true, "the smallest set-up": true, "Not seen with a TTL of 3s": true} {
+		for words, shown := range map[string]bool{"Take redlock": false, "a harmful line": false, "some of them did harm": true, "the fewest machines": true, "Not seen with a TTL of 3s": true} {
 			if strings.Contains(text, words) != shown {
 				t.Errorf("the %s has %q: %t", format, words, !shown)
 			}

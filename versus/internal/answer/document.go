@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"strings"
@@ -75,14 +76,16 @@ func inFull(title string, content ...document.Block) document.Details {
 // adviceBlocks numbers the points of the decision. Those with details follow.
 func adviceBlocks(t *result.Table) blocks {
 	decision, more := document.List{IsNumbered: true, Style: document.Key}, blocks{}
+	choice := document.Code{Label: "which lock"}
 	for _, p := range advice(t) {
 		if p.isDetail {
 			more = append(more, document.Paragraph{Text: p.Text}, list("", p.Items...))
 		} else {
-			decision.Items = append(decision.Items, document.Item{Text: p.Text, Parts: p.Items})
+			decision.Items = append(decision.Items, document.Item{Text: p.Text})
+			choice.Text = cmp.Or(p.Command, choice.Text)
 		}
 	}
-	return blocks{decision, inFull("", more...)}
+	return blocks{decision, choice, inFull("", more...)}
 }
 
 // tables puts some grids into one table, with their footnotes below it.

@@ -43,10 +43,10 @@ type hold struct{ Side, From, To int }
 // The measures of a sketch, in the units of its viewBox.
 const sketchTop, stepHeight = 28, 15
 
-// exampleCell returns a cell whose damage the advised guard has prevented, or nil. It prefers the advised lock.
+// exampleCell returns a cell whose damage the advised guard has prevented, or nil.
 func exampleCell(t *result.Table) (*result.Cell, result.Guard) {
 	g, _ := advisedGuard(t)
-	for _, l := range slices.Concat(advisedLocks(t), t.Locks) {
+	for _, l := range slices.Concat(usable(t), t.Locks) {
 		for _, c := range l.PlainestFirst() {
 			alone, guarded := c.Data[t.Guards[0].Name], c.Data[g.Name]
 			if alone.Damage > 0 && alone.Page != "" && guarded.Page != "" && !guarded.Idle {

@@ -59,7 +59,7 @@ func TestDisturbedOutageIsRepeated(t *testing.T) {
 func TestDisturbedOutageIsNeverShown(t *testing.T) {
 	table, runs := stalled(t, "dies", "sentinel", maxBusyTries)
 	text := terminal(t, table)
-	if table.cells[0].Traffic != nil || strings.Contains(text, "3.0 s") || strings.Contains(text, "Expect this outage") || !strings.Contains(text, "too busy") {
+	if table.cells[0].Traffic != nil || strings.Contains(text, "3.0 s") || !strings.Contains(text, "too busy") {
 		t.Errorf("a disturbed figure is shown:\n%s", text)
 	}
 	if table.gaps() != nil || len(runs) != maxCloseTries+maxBusyTries {
