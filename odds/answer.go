@@ -20,7 +20,7 @@ type Question struct {
 	Precision float64       // half the width of the 95 % interval, relative to the value
 	Readings  []Reading
 
-	quorum int
+	bareMajority float64 // the assumed share of the holders; 0 unless the lock is Redlock
 }
 
 // Answer compares the lock of today with alternatives. It counts double runs in a million jobs and

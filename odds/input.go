@@ -28,6 +28,8 @@ type Input struct {
 	// Restarts and Failovers are rates, see Failures.
 	Restarts, Failovers string
 	Lag, Downtime       time.Duration
+	// BareMajority is the share of Redlock's holders with the fewest votes, as in 2.2% or 171/7732. It may be "".
+	BareMajority string
 	// These say how to read the files of Work and Pauses, where the files leave it open.
 	Unit, Column, PausesUnit, PausesColumn, Decimal string
 }

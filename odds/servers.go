@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"strconv"
+	"strings"
 	"time"
 
 	"lockchaos/locks"
@@ -17,8 +19,9 @@ type Failures struct {
 	Downtime  float64 // the time from a failure until hosts get locks again
 }
 
-// bareMajority is the assumed share of Redlock's grants that have no more votes than they need.
-const bareMajority = 0.01
+// usualBareMajority is the share of Redlock's holders that have no more votes than they need, as hammer measures it
+// with its defaults in the simulation. See docs/internals/measurements.md.
+const usualBareMajority = 0.022
 
 // failures checks the input about servers. The rates are already in the question.
 func (i Input) failures(q *Question, system locks.System) error {
@@ -33,12 +36,35 @@ func (i Input) failures(q *Question, system locks.System) error {
 		return errors.New("lag is missing: a failover loses the locks that the replica does not have yet. Give the replication lag, such as --lag 10ms")
 	case q.Failovers == 0 && i.Lag > 0:
 		return fmt.Errorf("lag %s: it counts only with --failovers, such as 4/year", i.Lag)
+	case i.BareMajority != "" && (system.Quorum() == 1 || q.Restarts == 0):
+		return fmt.Errorf("bare-majority %q: it counts only with --lock redlock and --restarts, such as 2/year", i.BareMajority)
 	}
 	q.Lag, q.Downtime = i.Lag.Seconds(), i.Downtime.Seconds()
-	if q.quorum = system.Quorum(); q.quorum > 1 { // a bare majority is lost with any one of its voters
-		q.Restarts *= float64(q.quorum) * bareMajority
+	if system.Quorum() == 1 {
+		return nil
 	}
+	share, ok := parseShare(i.BareMajority)
+	if !ok {
+		return fmt.Errorf("bare-majority %q: expected a share above 0 and up to 100%%, such as 2.2%% or 171/7732. If hammer saw none, give it a longer --for", i.BareMajority)
+	}
+	q.bareMajority = share
+	q.Restarts *= float64(system.Quorum()) * share // a bare majority is lost with any one of its voters
 	return nil
+}
+
+// parseShare reads a percentage, or the two counts of hammer. "" is usualBareMajority.
+func parseShare(text string) (share float64, ok bool) {
+	if text == "" {
+		return usualBareMajority, true
+	}
+	if percent, isPercent := strings.CutSuffix(text, "%"); isPercent {
+		text = strings.TrimSpace(percent) + "/100"
+	}
+	some, all, _ := strings.Cut(text, "/")
+	part, badPart := strconv.ParseFloat(some, 64)
+	whole, badWhole := strconv.ParseFloat(all, 64)
+	share = part / whole
+	return share, badPart == nil && badWhole == nil && whole > 0 && share > 0 && share <= 1
 }
 
 // lostByServers returns the probabilities that a restart or a failover causes a double run of a job
@@ -71,8 +97,8 @@ type Causes struct {
 	// Redlock is the largest share of all double runs that Redlock would remove.
 	Redlock float64 `json:"share_that_redlock_removes"`
 
-	failures Failures
-	quorum   int
+	failures     Failures
+	bareMajority float64 // 0 unless the lock is Redlock
 }
 
 func (s *Studies) causes(o Odds) *Causes {
@@ -80,8 +106,8 @@ func (s *Studies) causes(o Odds) *Causes {
 		return nil
 	}
 	jobs, servers := o.Throughput*day, o.Restart+o.Failover
-	c := &Causes{Lease: o.Lease * jobs, Restarts: o.Restart * jobs, Failovers: o.Failover * jobs, failures: s.Failures, quorum: s.quorum}
-	if servers > 0 && s.quorum <= 1 {
+	c := &Causes{Lease: o.Lease * jobs, Restarts: o.Restart * jobs, Failovers: o.Failover * jobs, failures: s.Failures, bareMajority: s.bareMajority}
+	if servers > 0 && s.bareMajority == 0 {
 		c.Redlock = servers / o.Double.Value
 	}
 	return c
@@ -98,7 +124,7 @@ func (c *Causes) summary() []string {
 	if c.failures.Failovers > 0 {
 		line += "; failovers " + rateText(c.Failovers)
 	}
-	if c.quorum > 1 {
+	if c.bareMajority > 0 {
 		return []string{line + "."}
 	}
 	return []string{line + ".", fmt.Sprintf("Redlock would remove at most %s %% of these double runs. It does not help against expired leases. To choose a lock, run chaos hammer.", number(max(0.001, 100*c.Redlock)))}
@@ -112,8 +138,9 @@ func (c *Causes) notes() []string {
 	if c.failures.Downtime == 0 {
 		notes = append(notes, "Locks are assumed to be available at once after a failure. With --downtime, short jobs end before a rival can come.")
 	}
-	if c.quorum > 1 {
-		return append(notes, fmt.Sprintf("A restart breaks Redlock only if the holder has a bare majority. This is assumed for %g %% of the grants.", 100*bareMajority))
+	if c.bareMajority > 0 {
+		return append(notes, fmt.Sprintf("A restart breaks Redlock only if the holder has a bare majority. This is an assumption: %s %% of the holders have one. "+
+			"The share grows with contention, so measure yours with chaos hammer --locks redlock, and pass it as --bare-majority.", number(100*c.bareMajority)))
 	}
 	return append(notes, "A server that loses a lock also loses its token counter, so the fence is not counted against these double runs.")
 }

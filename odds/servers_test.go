@@ -71,3 +71,23 @@ faults: [%s]`
 		}
 	}
 }
+
+func TestBareMajority(t *testing.T) {
+	in := Input{Lock: "redlock", Restarts: "1/s", TTL: time.Second, Work: "1s", Rate: "1/s", Workers: 2, Keys: 1}
+	for text, want := range map[string]float64{"": 0.022, "6.4%": 0.064, "6.4 %": 0.064, "1/8": 0.125, "100%": 1} {
+		in.BareMajority = text
+		if q, err := in.Question(); err != nil || math.Abs(q.Restarts-3*want) > 1e-9 {
+			t.Errorf("%q: %g restarts a second lose a lock: %v", text, q.Restarts, err)
+		}
+	}
+	for _, text := range []string{"0/158", "0.02", "101%", "1/0", "-1/-2", "NaN%", "1/Inf", "many"} {
+		in.BareMajority = text
+		if _, err := in.Question(); err == nil {
+			t.Errorf("%q is accepted", text)
+		}
+	}
+	in.Lock, in.BareMajority = "single", "2%"
+	if _, err := in.Question(); err == nil {
+		t.Error("one Redis has a bare majority")
+	}
+}

@@ -1,8 +1,11 @@
 package main
 
 import (
+	"math"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -45,4 +48,28 @@ func TestPauses(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "pauses.txt")
 	command(t, "pauses", "--for", "1s", "-o", file).expect(t, results.ExitExpected, "pauses of 10ms or more in 1", "saved: "+file)
 	command(t, "pauses", "--for", "1ms").expect(t, results.ExitUsage, "--for 1ms: expected 1s or more")
+}
+
+func TestOddsAssumesTheBareMajoritiesOfHammer(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	numbersIn := func(pattern string, args string, more ...string) (all []float64) {
+		c := command(t, append(strings.Fields(args), more...)...)
+		c.expect(t, results.ExitExpected)
+		found := regexp.MustCompile(pattern).FindStringSubmatch(strings.Join(strings.Fields(c.out.String()), " "))
+		if found == nil {
+			t.Fatal(&c.out)
+		}
+		for _, text := range found[1:] {
+			n, _ := strconv.ParseFloat(text, 64) // the pattern has only digits
+			all = append(all, n)
+		}
+		return all
+	}
+	counts := numbersIn(`(\d+) of (\d+) holders`, "hammer --locks redlock --faults none --guard none --on sim --for 10m --results", t.TempDir())
+	percent := numbersIn(`assumption: ([\d.]+) %`, "odds --lock redlock --restarts 2/year --ttl 8s --work 1s --rate 1/min")[0]
+	bare, expected := counts[0], counts[1]*percent/100
+	if math.Abs(bare-expected) > 3*math.Sqrt(expected) {
+		t.Errorf("hammer counts %g of %g holders, but odds assumes %g %%", bare, counts[1], percent)
+	}
 }
