@@ -36,6 +36,9 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 	if err = play(ctx, batch, meter); err == nil {
 		err = explain(ctx, batch)
 	}
+	if err == nil {
+		c.measureYear(ctx, batch)
+	}
 	err = withInterrupt(ctx, err)
 	done, unsaved := c.finish(batch.Dir, err)
 	return done, errors.Join(err, unsaved)

@@ -51,6 +51,7 @@ type Call struct {
 	servers  column.Settings
 	staging  *Staging // nil on servers of ours
 	samples  []sample
+	year     *yearPlan // nil if the call has none
 
 	saveFailure func(run, name string, about results.Incident) (string, error) // see Options
 	// namesFaults is set if the user has chosen the kinds of fault.
@@ -89,6 +90,9 @@ func Plan(o Options) (*Call, error) {
 		return nil, err
 	}
 	if err := c.dropKindsWithoutTarget(); err != nil {
+		return nil, err
+	}
+	if c.year, err = c.planYear(o, s); err != nil {
 		return nil, err
 	}
 	c.servers = o.servers(s)

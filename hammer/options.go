@@ -35,6 +35,13 @@ type Options struct {
 	DownAfter   time.Duration
 	Accept      string // a file, or ""
 
+	// Assume and Budget are for the year. If HasRest is set, Rest gives its rate of jobs, unless Assume has one.
+	Assume  []string
+	Budget  string
+	HasRest bool
+	// Bubble runs a function in virtual time. Without it, a call has no year.
+	Bubble func(func())
+
 	// Staging is nil unless the locks are on the user's own Redis.
 	Staging *Staging
 

@@ -111,6 +111,10 @@ type HammerCall struct {
 	Persistence string `yaml:"persistence"`
 	// How long the master must be unreachable before the Sentinels replace it. Default: 1s.
 	DownAfter *locks.Duration `yaml:"down_after"`
+	// The [assumptions of the year](choose.md#change-the-assumptions), such as {deaths: "1/year,1h", jobs: 5/s}.
+	Assume map[string]any `yaml:"assume"`
+	// The share of a year in which the work must go on, or the time in which it may stop. Default: 99.99%.
+	Budget string `yaml:"budget"`
 	// A file with the findings to tolerate, such as foreign-release, one on each line. The path is relative to the
 	// suite file.
 	Accept string `yaml:"accept"`

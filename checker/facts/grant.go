@@ -79,6 +79,17 @@ func (g *Grant) Released() bool {
 	return len(g.Releases) > 0 && g.Releases[len(g.Releases)-1].Result() == history.OK
 }
 
+// Servers returns the number of servers that had the lock of a holder when it began to work.
+func (g *Grant) Servers() int {
+	nodes := map[string]bool{}
+	for _, t := range g.Tenures {
+		if t.End == nil || t.End.Seq > g.Ret().Seq { // an earlier try of the same acquire may have had others
+			nodes[t.Node] = true
+		}
+	}
+	return len(nodes)
+}
+
 func (g *Grant) attach(o *Op) {
 	switch o.Call.Do {
 	case history.Extend:

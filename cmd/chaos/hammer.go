@@ -118,6 +118,8 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringVar(&o.Workload, "workload", o.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
 	flags.StringVar(&o.Persistence, "persistence", "", "what Redis saves: none, snapshots, or an append-only file that it syncs everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
 	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be unreachable before it is replaced (default: 1s)")
+	flags.StringArrayVar(&o.Assume, "assume", nil, "an assumption of the year, such as deaths=2/year,15m or jobs=5/s; repeat it for each one")
+	flags.StringVar(&o.Budget, "budget", "", "the share of a year in which the work must go on, or the time in which it may stop, such as 30m (default: 99.99%)")
 	flags.StringVar(&o.Accept, "accept", "", "a file with the findings to tolerate, such as foreign-release, one on each line")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
@@ -153,7 +155,7 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 			return nil, input.BadValue(name, "0s: expected more than 0")
 		}
 	}
-	o.SaveFailure = saveCause
+	o.SaveFailure, o.Bubble, o.HasRest = saveCause, inBubble, f.flags.Changed("rest")
 	o.World, o.CheckHost, o.Command = f.on, checkHost, program.Name()+" hammer"
 	for _, arg := range program.Typed(call.Of(results.KindHammer, f.flags)[1:]) {
 		flag, value, _ := strings.Cut(arg, "=")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"os"
+	"sync"
 
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/cmd/chaos/internal/exit"
@@ -46,3 +47,15 @@ func supervise(ctx context.Context, args []string, out io.Writer) error {
 	}
 	return nil
 }
+
+// inBubble runs f in virtual time, in a process that otherwise runs real servers.
+func inBubble(f func()) { bubbles()(f) }
+
+var bubbles = sync.OnceValue(func() func(func()) {
+	ready := make(chan func(func()))
+	go vtime.Main(func(bubble func(func())) int {
+		ready <- bubble
+		select {} // to return would end the program
+	})
+	return <-ready
+})

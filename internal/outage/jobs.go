@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/history"
+	"lockchaos/internal/tolerance"
 )
 
 // Period is a time of a run.
@@ -27,12 +28,14 @@ type Job struct {
 	Grant *facts.Grant
 }
 
-// Meter measures one run. Before it measures, a caller may shorten Jobs, and set Paced.
+// Meter measures one run. Before it measures, a caller may shorten Jobs, set Paced, and raise Least.
 type Meter struct {
 	// Jobs are in the order of their grants.
 	Jobs []Job
 	// Paced has the time for which chaos has held back an acquire, by its operation.
 	Paced map[int64]time.Duration
+	// Least is the shortest standstill that is an outage.
+	Least time.Duration
 
 	r        *facts.Run
 	acquires map[string][]*facts.Op // by worker
@@ -42,7 +45,7 @@ type Meter struct {
 // New finds the jobs of a run. mayOverrun is set if the user's work can outlast the lease. A holder that then gives up
 // its write has still had its turn.
 func New(r *facts.Run, l *facts.Lock, mayOverrun bool) *Meter {
-	m := &Meter{r: r, Paced: map[int64]time.Duration{}, acquires: map[string][]*facts.Op{}}
+	m := &Meter{r: r, Least: tolerance.LeastOutage(r.History.Header.TTL), Paced: map[int64]time.Duration{}, acquires: map[string][]*facts.Op{}}
 	for _, o := range l.Acquires {
 		m.acquires[o.Call.Host] = append(m.acquires[o.Call.Host], o)
 	}

@@ -116,6 +116,8 @@ func chanceToStarve(workers, starved, jobs int) float64 {
 const (
 	leastSlowdown = 3
 	leastDelay    = 20 * time.Millisecond
+	// With fewer jobs, the outage could be the median of their waits.
+	leastSlowJobs = 3
 )
 
 // slower compares the time for each job with the usual one. The longest standstill does not count, because it is the
@@ -144,10 +146,20 @@ func (m *Meter) slower(fault Period, x Lasting) float64 {
 		return max(work/n+wait, (work/n+wait+rest)/time.Duration(max(1, workers)), time.Microsecond)
 	}
 	expected := usualFor(len(m.acquires) - max(x.WorkersDown, m.workersAway(fault)))
-	if each < leastSlowdown*expected || each < expected+delay {
-		return 0
+	isSlow := func(took, usual time.Duration) bool { return took >= leastSlowdown*usual && took >= usual+delay }
+	if isSlow(each, expected) {
+		return float64(each) / float64(usualFor(len(m.acquires)))
 	}
-	return float64(each) / float64(usualFor(len(m.acquires)))
+	// Workers that mostly rest still do all their jobs, but wait longer for the free lock.
+	var waits []time.Duration
+	for _, gap := range m.Standstills(fault) {
+		waits = append(waits, gap.Length())
+	}
+	took, usual := work/n+Median(waits), max(work/n+wait, time.Microsecond)
+	if hasService := x.WorkersDown+m.workersAway(fault) == 0; hasService && len(jobs) >= leastSlowJobs && isSlow(took, usual) {
+		return float64(took) / float64(usual)
+	}
+	return 0
 }
 
 // workersAway counts the workers that one server left without the lock for half of a fault, even if they came back.

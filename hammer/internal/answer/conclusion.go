@@ -28,23 +28,12 @@ func (t table) conclusion() []string {
 	case t.r.Unfinished != "":
 		return []string{"The test did not finish (" + t.r.Unfinished + "), so it gives no advice."}
 	}
-	all := []string{joined(t.onLockAlone(), t.ranking(), t.onGuards()), t.onAvailability(), t.onWrongGuards(), t.onNoFailover()}
+	all := []string{joined(t.onLockAlone(), t.onGuards()), t.onWrongGuards(), t.onNoFailover(), joined(t.choice(), t.forUnguardedWork())}
 	return slices.DeleteFunc(all, func(p string) bool { return p == "" })
 }
 
-// isSound reports whether the runs of a lock show what faults do to it, and not what is wrong with it or with the test.
-func (t table) isSound(l *tally.Lock) bool {
-	fails := func(row *tally.Row) bool {
-		p, _ := row.Failure()
-		isStranded := row.Stranded != nil && !slices.Contains(t.r.Accept, tally.NeverBack)
-		return isStranded || p != nil && !(row.Guarded && row.Wrong != nil)
-	}
-	isOpen := func(m tally.Mistake) bool { return !t.r.Accepts(m) }
-	return !slices.ContainsFunc(l.Rows, fails) && !slices.ContainsFunc(l.Mistakes(), isOpen) && len(t.r.OpenDoubts(l))+len(t.r.Untested(l)) == 0
-}
-
 func (t table) sound() []*tally.Lock {
-	return slices.DeleteFunc(slices.Clone(t.locks), func(l *tally.Lock) bool { return !t.isSound(l) })
+	return slices.DeleteFunc(slices.Clone(t.locks), func(l *tally.Lock) bool { return !t.r.IsSound(l) })
 }
 
 func names(locks []*tally.Lock, fits func(*tally.Lock) bool) (all []string) {
@@ -103,7 +92,7 @@ func (t table) onLockAlone() string {
 			sentences = append(sentences, fmt.Sprintf("With %s, one worker at a time had the lock%s.", l.Name, t.priceOf(t.lockTries(l))))
 		}
 	}
-	isSuspect := func(l *tally.Lock) bool { return !t.isSound(l) && l.End() == nil } // ends has the others
+	isSuspect := func(l *tally.Lock) bool { return !t.r.IsSound(l) && l.End() == nil } // ends has the others
 	if unsound := names(t.locks, isSuspect); unsound != nil {
 		sentences = append(sentences, "Because of the problems above, this test gives no reason to trust "+plural.List(unsound, "or")+".", t.nextStep())
 	}
@@ -129,6 +118,9 @@ func (t table) lockTries(l *tally.Lock) (all tally.Cell) {
 }
 
 func (t table) priceOf(tries tally.Cell) string {
+	if t.hasShortTimeouts() && tries.WorstWork() != tally.Stuck {
+		return ""
+	}
 	switch worst := tries.WorstWork(); worst {
 	case tally.Stuck, tally.Down, tally.Slow, tally.PartlyDown:
 		return fmt.Sprintf(", but the work %s after %s", t.whatTheWorkDid(tries), nouns(tries.WithWork(worst)))
@@ -197,7 +189,11 @@ func (t table) onGuards() string {
 		if len(rows) > 1 && len(rows) == len(t.locks) {
 			locks = "each lock"
 		}
-		return fmt.Sprintf("Guard the data with %s. With %s, that guard kept the data right and never got stuck.%s", t.guardNoun(rows[0]), locks, remedies.LimitsOf(rows[0].Guard))
+		proof := " With " + locks + ", that guard kept the data right and never got stuck."
+		if hasCosts(t.r.Year) && len(rows) == len(t.locks) { // the table says so, and the year needs the room
+			proof = ""
+		}
+		return "Guard the data with " + t.guardNoun(rows[0]) + "." + proof + remedies.LimitsOf(rows[0].Guard)
 	}
 	hasGuard := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return t.r.FormOf(row).Relies == workload.Itself })
 	if !hasGuard && slices.ContainsFunc(t.sound(), hadTwoHolders) {
@@ -234,30 +230,6 @@ func (t table) onStuckFences() (all []string) {
 		}
 	}
 	return all
-}
-
-// onAvailability compares the locks after a dead and a hung server, as versus does.
-func (t table) onAvailability() string {
-	var sentences []string
-	for _, k := range []*plan.Kind{plan.Crash, plan.ServerPause} {
-		locks := slices.DeleteFunc(t.sound(), func(l *tally.Lock) bool { return len(l.Cell(k)) == 0 || l.Machines == 0 })
-		slices.SortStableFunc(locks, func(a, b *tally.Lock) int { return a.Machines - b.Machines })
-		var outcomes []string
-		for _, l := range locks {
-			words := l.Name + " " + t.whatTheWorkDid(l.Cell(k))
-			if l.DownAfter > 0 && sentences == nil {
-				words += " (with a down-after of " + duration.Exact(l.DownAfter) + ")"
-			}
-			outcomes = append(outcomes, words)
-		}
-		if len(locks) > 1 {
-			sentences = append(sentences, "When a server "+k.Did+", "+plural.List(outcomes, "and")+".")
-		}
-	}
-	if sentences == nil || t.advised() == nil {
-		return ""
-	}
-	return "Then choose the smallest set-up whose outages you can accept. " + joined(sentences...)
 }
 
 func (t table) whatTheWorkDid(tries tally.Cell) string {
@@ -308,6 +280,14 @@ func (t table) untested(asAWhole bool) (all []string) {
 		all = append(all, fmt.Sprintf("Some tries with %s do not count: %s.", plural.List(locks[why], "and"), why))
 	}
 	return all
+}
+
+// shortReach leaves the room to a year, which names its own limits.
+func (t table) shortReach() string {
+	if hasCosts(t.r.Year) {
+		return ""
+	}
+	return t.reach()
 }
 
 // reach says what the table stands for.

@@ -29,12 +29,16 @@ func (t table) meanings() (all []string) {
 	if t.r.Staging != nil {
 		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the workers did not resume."
 	}
+	held := "held: only one worker had the lock, and the work went on."
+	if t.hasShortTimeouts() {
+		held = `held: only one worker had the lock. The table "Longest outage" says whether the work went on.`
+	}
 	for _, m := range []struct {
 		outcome tally.Outcome
 		words   string
 	}{
 		{tally.Broke, "broke: two workers had the lock."},
-		{tally.Held, "held: only one worker had the lock, and the work went on."},
+		{tally.Held, held},
 		{tally.Back, "back in: the work stopped, and each worker had service again within that time."},
 		{tally.PartlyDown, "N of M down: that many workers had no service until we repaired the fault."},
 		{tally.Slow, "N× slower: each job took that much longer until we repaired the fault."},

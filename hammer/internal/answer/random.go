@@ -2,7 +2,6 @@ package answer
 
 import (
 	"fmt"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
-	"lockchaos/report/stats"
 	"lockchaos/scenario"
 )
 
@@ -68,53 +66,8 @@ func causeCell(l *tally.Lock, k *plan.Kind) cell {
 
 func (t table) randomMeasures() []line {
 	return []line{
-		t.line(0, "Time in which nobody could work", func(l *tally.Lock) cell {
-			share, _ := t.r.IdleShare(l)
-			return cell{Text: fmt.Sprintf("%.1f %%", 100*share)}
-		}),
-		t.line(0, "Longest outage", func(l *tally.Lock) cell {
-			if slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil }) {
-				return t.outcomeCell(tally.Stuck, nil)
-			}
-			return cell{Text: duration.Seconds((&tally.Lock{Rows: t.r.Unfenced(l)}).Outage())}
-		}),
 		t.line(0, "Faults that took effect", func(l *tally.Lock) cell { return cell{Text: fmt.Sprint(tally.StatisticsOf(l.Rows...).Faults)} }),
 	}
-}
-
-// ranking names the pairs of locks whose difference is beyond chance. It compares only the guards that both had.
-func (t table) ranking() string {
-	const risk, standardErrors = 0.001, 3.5
-	locks := t.sound()
-	var sentences []string
-	for _, a := range locks {
-		safer := names(locks, func(b *tally.Lock) bool {
-			x, y := tally.StatisticsOf(rowsAlsoIn(a, b)...).TwoHolders(), tally.StatisticsOf(rowsAlsoIn(b, a)...).TwoHolders()
-			return x.N*y.Of < y.N*x.Of && stats.Fisher(x, y) < risk
-		})
-		busier := names(locks, func(b *tally.Lock) bool {
-			x, errorX := t.r.IdleShare(a)
-			y, errorY := t.r.IdleShare(b)
-			return y-x > standardErrors*math.Hypot(errorX, errorY)
-		})
-		if safer != nil {
-			sentences = append(sentences, fmt.Sprintf("With %s, fewer runs had two holders than with %s.", a.Name, plural.List(safer, "or")))
-		}
-		if busier != nil {
-			sentences = append(sentences, fmt.Sprintf("With %s, the work stood still for less time than with %s.", a.Name, plural.List(busier, "or")))
-		}
-	}
-	switch {
-	case len(locks) < 2 || !t.r.IsRandom():
-		return ""
-	case sentences == nil:
-		return "Chance can explain each difference between the locks, so this test ranks none."
-	}
-	return strings.Join(sentences, " ") + " Chance can explain any other difference."
-}
-
-func rowsAlsoIn(l, other *tally.Lock) []*tally.Row {
-	return slices.DeleteFunc(slices.Clone(l.Rows), func(row *tally.Row) bool { return rowsLike(row, []*tally.Lock{other}) == nil })
 }
 
 // inconclusive counts the runs with a gap, if they are too few to make the test inconclusive.

@@ -56,9 +56,23 @@ const (
 type table struct {
 	r     *tally.Result
 	locks []*tally.Lock
+	// hidesOutages is set if the cells say only whether two workers had the lock.
+	hidesOutages bool
 }
 
-func tableOf(r *tally.Result) table { return table{r, r.Locks()} }
+func tableOf(r *tally.Result) table { return table{r: r, locks: r.Locks()} }
+
+// hasShortTimeouts reports whether the outages of the cells follow from timeouts that nobody has in production.
+func (t table) hasShortTimeouts() bool { return t.r.Year != nil && t.r.Year.HasOtherTimeouts }
+
+// whatBreaks is the first part of the answer.
+func (t table) whatBreaks() document.Table {
+	corner := t.corner()
+	if t.hidesOutages = t.hasShortTimeouts(); t.hidesOutages {
+		corner = "Can two workers have the lock?"
+	}
+	return t.grid(corner, t.blocks()...)
+}
 
 func (t table) blocks() [][]line {
 	if t.r.IsRandom() {
@@ -167,9 +181,18 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 	tries := l.Cell(k).Deciding(worst)
 	c := t.outcomeCell(worst, tries.With(worst))
 	count := fmt.Sprintf("%d of %d", tries.With(worst).N(), tries.N())
-	switch {
+	isOutage := slices.Contains([]tally.Outcome{tally.Back, tally.PartlyDown, tally.Slow, tally.Down}, worst)
+	switch s := t.r.Settings; {
+	case worst == tally.Broke && k == plan.LaggingCrash && s.LaggingTTL != s.TTL:
+		if c.Text = "broke at " + duration.Exact(s.LaggingTTL); s.TTL <= l.DownAfter { // the lease then ends before a failover
+			c = cell{Text: "not at " + duration.Exact(s.TTL)}
+		}
 	case worst == tally.Broke:
 		c.Text += " " + count
+	case isOutage && t.hidesOutages && !k.Moves && l.Cell(k).LacksEvidence():
+		return untestedCell
+	case isOutage && t.hidesOutages && !k.Moves:
+		return t.outcomeCell(tally.Held, nil)
 	case worst != tally.Untested && tries.With(worst).N() < tries.N():
 		c.Count = "(" + count + ")"
 	}

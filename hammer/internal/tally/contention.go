@@ -71,19 +71,8 @@ func (c *analyser) cleanAfter(end time.Duration) time.Duration {
 	return clean
 }
 
-// serversOf returns the number of servers that had the lock of a holder when it began to work.
-func serversOf(g *facts.Grant) int {
-	nodes := map[string]bool{}
-	for _, t := range g.Tenures {
-		if t.End == nil || t.End.Seq > g.Ret().Seq { // an earlier try of the same acquire may have had others
-			nodes[t.Node] = true
-		}
-	}
-	return len(nodes)
-}
-
 func (c *analyser) hasBareMajority(g *facts.Grant) bool {
-	return c.r.Quorum() > 1 && g != nil && serversOf(g) == c.r.Quorum()
+	return c.r.Quorum() > 1 && g != nil && g.Servers() == c.r.Quorum()
 }
 
 type period = outage.Period

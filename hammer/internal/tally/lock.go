@@ -126,3 +126,20 @@ func (l *Lock) Mistakes() (all []Mistake) {
 func (l *Lock) HasRun() bool {
 	return slices.ContainsFunc(l.Rows, func(row *Row) bool { return row.Runs > 0 })
 }
+
+// Lock returns the lock of a name. The result must have it.
+func (r *Result) Lock(name string) *Lock {
+	all := r.Locks()
+	return all[slices.IndexFunc(all, func(l *Lock) bool { return l.Name == name })]
+}
+
+// IsSound reports whether the runs of a lock show what faults do to it, and not what is wrong with it or with the test.
+func (r *Result) IsSound(l *Lock) bool {
+	fails := func(row *Row) bool {
+		p, _ := row.Failure()
+		isStranded := row.Stranded != nil && !slices.Contains(r.Accept, NeverBack)
+		return isStranded || p != nil && !(row.Guarded && row.Wrong != nil)
+	}
+	isOpen := func(m Mistake) bool { return !r.Accepts(m) }
+	return !slices.ContainsFunc(l.Rows, fails) && !slices.ContainsFunc(l.Mistakes(), isOpen) && len(r.OpenDoubts(l))+len(r.Untested(l)) == 0
+}

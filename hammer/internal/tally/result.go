@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/hammer/internal/year"
 	"lockchaos/results"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
@@ -55,6 +56,8 @@ type Result struct {
 	// HasPicture is set if the folder has the file Picture.
 	HasPicture bool   `json:"has_picture,omitempty"`
 	Rows       []*Row `json:"rows"`
+	// Year is nil unless the call had staged faults of servers, and has finished.
+	Year *year.Year `json:"year,omitempty"`
 }
 
 // Settings are the user's numbers.

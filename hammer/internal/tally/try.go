@@ -131,7 +131,7 @@ func (c *analyser) doubtAbout(f *fault, work Outcome, standstill period) Reason 
 		return SlowMachine
 	case !f.kind.OfHolder && c.wasLostAfterHold(g):
 		return HoldEnded
-	case f.kind.Prepares() && !f.kind.Alone && c.r.Quorum() > 1 && serversOf(g) > c.r.Quorum():
+	case f.kind.Prepares() && !f.kind.Alone && c.r.Quorum() > 1 && g.Servers() > c.r.Quorum():
 		return NotBare
 	}
 	window := period{From: f.strike().Start.T, To: c.holds[g.Index].EndT}

@@ -214,6 +214,12 @@ func planHammer(h scenario.HammerCall, world string, remote []string) (*results.
 	o.Persistence, o.Accept = h.Persistence, h.Accept
 	args := arguments{"hammer"}
 	args.text("accept", h.Accept)
+	for _, name := range slices.Sorted(maps.Keys(h.Assume)) {
+		o.Assume = append(o.Assume, fmt.Sprint(name, "=", h.Assume[name]))
+		args.text("assume", o.Assume[len(o.Assume)-1])
+	}
+	o.Budget = h.Budget
+	args.text("budget", h.Budget)
 	setFlag(&args, "down-after", (*time.Duration)(h.DownAfter), &o.DownAfter)
 	setFlag(&args, "every", (*time.Duration)(h.Every), &o.Every)
 	args.text("faults", call.CommaList(h.Faults))

@@ -1,0 +1,323 @@
+package answer
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"lockchaos/hammer/internal/year"
+	"lockchaos/internal/document"
+	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
+)
+
+// This file says what a year costs, and which lock to take.
+
+const notMeasured = "not measured"
+
+// rough writes a number with two digits that count, but a tiny one with one.
+func rough(x float64) string {
+	if x <= 0 {
+		return "0"
+	}
+	digits := 1 - int(math.Floor(math.Log10(x)))
+	if x < 0.1 {
+		digits--
+	}
+	unit := math.Pow(10, -float64(digits))
+	text := strconv.FormatFloat(math.Round(x/unit)*unit, 'f', max(0, digits), 64)
+	if strings.Contains(text, ".") {
+		text = strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
+	}
+	return text
+}
+
+// exactly gives a bound for what never happened.
+func exactly(e year.Estimate) string {
+	if e.Mean == 0 && e.High > 0 {
+		return "below " + rough(e.High)
+	}
+	return rough(e.Mean)
+}
+
+// amount is for a sum of a year. A tiny one is mostly chance, so it gets a bound, too.
+func amount(e year.Estimate) string {
+	const tiny = 0.01
+	if e.Mean < tiny && e.Mean+e.High > 0 {
+		return exactly(year.Estimate{High: max(tiny, e.High)})
+	}
+	return exactly(e)
+}
+
+func withInterval(e *year.Estimate) string {
+	switch {
+	case e == nil:
+		return notMeasured
+	case e.Mean == 0:
+		return exactly(*e)
+	}
+	return fmt.Sprintf("%s (%s to %s)", rough(e.Mean), rough(e.Low), rough(e.High))
+}
+
+// yearGrid has a column for each lock, and a row for each label.
+func yearGrid(y *year.Year, corner string, labels []string, cellOf func(row int, col year.Column) document.Cell) document.Table {
+	g := document.Table{Corner: corner, Groups: make([][]document.Row, 1)}
+	for i, col := range y.Columns {
+		if col.IsRecipe && i > 0 {
+			col.Name = strings.TrimPrefix(col.Name, y.Columns[i-1].Name+" ")
+		}
+		g.Columns = append(g.Columns, document.Column{Name: col.Name})
+	}
+	for i, label := range labels {
+		row := document.Row{Indent: 1, Label: label}
+		for _, col := range y.Columns {
+			c := document.Cell{Text: notMeasured, Tone: unclear}
+			if col.Unmeasured == "" {
+				c = cellOf(i, col)
+			}
+			row.Cells = append(row.Cells, c)
+		}
+		g.Groups[0] = append(g.Groups[0], row)
+	}
+	return g
+}
+
+func hasCosts(y *year.Year) bool {
+	return y != nil && slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.Unmeasured == "" })
+}
+
+// yearTable is the second part of the answer.
+func (t table) yearTable() []document.Block {
+	y := t.r.Year
+	if !hasCosts(y) {
+		return nil
+	}
+	labels := []string{"machines", "minutes without work", "minutes of slow work", "faults with two holders"}
+	return one(yearGrid(y, "What does a year cost?", labels, func(row int, col year.Column) document.Cell {
+		switch {
+		case row == 0:
+			return document.Cell{Text: strconv.Itoa(col.Machines)}
+		case row == 1 && !y.Fits(col):
+			return document.Cell{Text: amount(col.Without), Detail: "over budget", Tone: costly}
+		case row == 1:
+			return document.Cell{Text: amount(col.Without)}
+		case row == 2:
+			return document.Cell{Text: amount(col.Slow)}
+		case col.TwoHolders == nil:
+			return document.Cell{Text: notMeasured, Tone: unclear}
+		}
+		return document.Cell{Text: amount(*col.TwoHolders)}
+	}))
+}
+
+// yearTerms says what the table rests on, and what it leaves out.
+func (t table) yearTerms() (all []document.Block) {
+	y := t.r.Year
+	if hasCosts(y) {
+		all = document.Paragraphs(document.Aside, joined(yearSettings(y), assumed(y)),
+			"Not counted: outages of a whole zone, and pauses of workers. For your pauses:")
+		all = append(all, document.Code{Text: y.Odds})
+	}
+	for _, col := range cmp.Or(y, &year.Year{}).Columns {
+		if col.Unmeasured != "" {
+			all = append(all, document.Paragraph{Text: col.Name + " has no year: " + col.Unmeasured + ".", Style: document.Aside})
+		}
+		isLast := func(other year.Column) bool { return other.Command == col.Command && other.Name > col.Name }
+		if col.Command != "" && !slices.ContainsFunc(y.Columns, isLast) {
+			all = append(all, document.Code{Label: "for a year", Text: col.Command})
+		}
+	}
+	return all
+}
+
+func yearSettings(y *year.Year) string {
+	var simulated, real []string
+	for _, col := range y.Columns {
+		switch {
+		case col.Unmeasured != "":
+		case col.IsReal:
+			real = append(real, col.Name)
+		default:
+			simulated = append(simulated, col.Name)
+		}
+	}
+	times := "lease " + duration.Exact(y.TTL)
+	if y.DownAfter > 0 {
+		times += ", down-after " + duration.Exact(y.DownAfter)
+	}
+	if simulated == nil {
+		return "Measured on real servers, " + times + "."
+	}
+	jobs := rough(y.Jobs) + " jobs a second"
+	if y.Jobs < 0.5 {
+		jobs = rough(60*y.Jobs) + " jobs a minute"
+	}
+	if real != nil {
+		times += "; " + plural.List(real, "and") + " on real servers"
+	}
+	return "Simulated: " + jobs + ", " + times + "."
+}
+
+func assumed(y *year.Year) string {
+	var all []string
+	for _, a := range y.Assumed {
+		if a.Rate > 0 {
+			all = append(all, fmt.Sprintf("%s (%s)", a.Kind().Count(rough(a.Rate)), duration.Exact(a.Length)))
+		}
+	}
+	return "Assumed for each machine and year (--assume): " + cmp.Or(strings.Join(all, ", "), "no fault") + "."
+}
+
+func budgetOf(y *year.Year) string {
+	share := 100 - 100*y.Budget.Seconds()/year.Length.Seconds()
+	return fmt.Sprintf("%s (%s %%)", rough(y.Budget.Minutes()), strconv.FormatFloat(math.Round(share*1e5)/1e5, 'f', -1, 64))
+}
+
+// choice names the lock to take, its price, and the nearest assumption that changes that.
+func (t table) choice() string {
+	y := t.r.Year
+	if y == nil || len(y.Candidates()) == 0 {
+		return ""
+	}
+	take, among := "Take", ""
+	if t.advised() != nil {
+		take = "Then take"
+	}
+	if len(y.Candidates()) < len(y.Columns) {
+		among = " That leaves out " + plural.List(leftOut(y), "and") + "."
+	}
+	if y.Take == "" {
+		best := slices.MinFunc(y.Candidates(), func(a, b year.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
+		return joined(fmt.Sprintf("No lock fits a budget of %s minutes without work a year. %s comes nearest, with %s.%s",
+			budgetOf(y), best.Name, amount(best.Without), among), nearest(y))
+	}
+	return joined(fmt.Sprintf("%s %s: its minutes without work, %s a year, fit a budget of %s.%s",
+		take, y.Take, amount(y.Find(y.Take).Without), budgetOf(y), among), recipeAdvice(y), nearest(y))
+}
+
+func leftOut(y *year.Year) (names []string) {
+	for _, col := range y.Columns {
+		if col.Unmeasured != "" || col.IsSuspect {
+			names = append(names, col.Name)
+		}
+	}
+	return names
+}
+
+func recipeAdvice(y *year.Year) string {
+	if !y.Find(y.Take).IsRecipe {
+		return ""
+	}
+	return "docs/redsync.md has the recipe."
+}
+
+func nearest(y *year.Year) string {
+	c := y.Nearest
+	if c == nil {
+		return "No single assumption changes that."
+	}
+	than, then := "under ", "no lock fits"
+	if c.IsMore {
+		than = "over "
+	}
+	if c.Take != "" {
+		then = "take " + c.Take
+	}
+	if c.IsLength {
+		return "If " + fmt.Sprintf(c.Kind().Lasts, than+duration.Long(c.Length)) + ", " + then + "."
+	}
+	return "If each machine has " + than + c.Kind().Count(rough(c.Rate)) + " a year, " + then + "."
+}
+
+// forUnguardedWork compares the faults with two holders. They do not decide, because a pause breaks each lock.
+func (t table) forUnguardedWork() string {
+	y := t.r.Year
+	switch {
+	case y == nil || len(y.Candidates()) < 2:
+		return ""
+	case y.Safest == "":
+		return "For work without a guard, no lock has clearly the fewest two holders."
+	}
+	return "For work without a guard, " + y.Safest + " has clearly the fewest two holders."
+}
+
+// yearSum has all that a reader needs to redo the sum.
+func (t table) yearSum() []document.Block {
+	y := t.r.Year
+	if !hasCosts(y) {
+		return nil
+	}
+	var faults []year.Assumption
+	var labels, sources []string
+	for _, a := range y.Assumed {
+		source := a.Kind().Source
+		if a.IsUsers {
+			source = "yours"
+		}
+		sources = append(sources, fmt.Sprintf("A machine %s: %s=%s/year,%s (%s).", a.Kind().Did, a.Fault, rough(a.Rate), duration.Flag(a.Length), source))
+		if a.Rate > 0 {
+			faults = append(faults, a)
+			labels = append(labels, fmt.Sprintf("%s (%s)", a.Kind().Count(rough(a.Rate)), duration.Exact(a.Length)))
+		}
+	}
+	each := func(corner string, text func(year.Cost) string) document.Block {
+		return yearGrid(y, corner, labels, func(row int, col year.Column) document.Cell {
+			i := slices.IndexFunc(col.Costs, func(c year.Cost) bool { return c.Fault == faults[row].Fault })
+			if i < 0 {
+				return document.Cell{Text: notMeasured, Tone: unclear}
+			}
+			return document.Cell{Text: fmt.Sprint(col.Costs[i].Times, " × ", text(col.Costs[i]))}
+		})
+	}
+	return slices.Concat(
+		document.Paragraphs(document.Usual, "Each cell has the number of machines that can fail, and the mean cost of one such fault. Multiply both by the rate in its row. An upgrade includes all machines."),
+		one(each("Seconds without work", func(c year.Cost) string { return secondsSeen(c.Without) })),
+		one(each("Seconds of slow work", func(c year.Cost) string { return secondsSeen(c.Slow) })),
+		one(each("Chance of two holders", func(c year.Cost) string { return chance(c.TwoHolders) })),
+		one(document.List{Title: "Faults with two holders in a year, with their 95 % intervals:", Items: document.Items(intervals(y)...)}),
+		one(document.List{Title: "The assumptions, as for --assume:", Items: document.Items(sources...)}),
+		document.Paragraphs(document.Aside, onZones(y), onCells(y),
+			`Without work: workers ask for the lock, and for 0.7 s or more nobody works. Slow: each job takes at least three times as long. "Below" marks what never happened.`),
+	)
+}
+
+func chance(e *year.Estimate) string {
+	if e == nil {
+		return notMeasured
+	}
+	return exactly(*e)
+}
+
+func secondsSeen(s float64) string {
+	if s == 0 {
+		return "not seen"
+	}
+	return rough(s)
+}
+
+func intervals(y *year.Year) (all []string) {
+	for _, col := range y.Columns {
+		all = append(all, col.Name+": "+withInterval(col.TwoHolders))
+	}
+	return all
+}
+
+func onZones(y *year.Year) string {
+	if y.Take == "" {
+		return ""
+	}
+	left := y.Budget - time.Duration(y.Find(y.Take).Without.Mean*float64(time.Minute))
+	return fmt.Sprintf("An outage of a zone or a network changes the choice if it stops %s for over %s a year, while your workers could go on. You then need a lock whose majority is in other zones.",
+		y.Take, duration.Long(left))
+}
+
+func onCells(y *year.Year) string {
+	if !slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.IsReal && c.Unmeasured == "" }) {
+		return ""
+	}
+	return "A lock on real servers takes the worst outage of its cells. A cut costs what a hung server does, and an upgrade what a dead one does. Faults of replicas were not measured."
+}

@@ -1,0 +1,126 @@
+package year
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// This file has the one rule that decides, and varies its assumptions.
+
+// Change is another value of one assumption, with the lock to take then. Take is "" if none fits.
+type Change struct {
+	Assumption
+	IsLength bool   `json:"of_length,omitempty"`
+	IsMore   bool   `json:"more,omitempty"`
+	Take     string `json:"take,omitempty"`
+}
+
+// Decide adds up the costs of each column, and chooses.
+func (y *Year) Decide() {
+	for i := range y.Columns {
+		if y.Columns[i].Unmeasured == "" {
+			y.addUp(&y.Columns[i])
+		}
+	}
+	y.Take = y.choose(Assumption{})
+	y.Nearest = y.nearest()
+	y.Safest = y.safest()
+}
+
+// Candidates returns the columns that can be the choice.
+func (y *Year) Candidates() []Column {
+	return slices.DeleteFunc(slices.Clone(y.Columns), func(c Column) bool { return c.Unmeasured != "" || c.IsSuspect })
+}
+
+// Fits reports whether the minutes without work fit the budget.
+func (y *Year) Fits(col Column) bool { return y.minutesWith(col, Assumption{}) <= y.Budget.Minutes() }
+
+// Find returns the column of a name, or an empty one.
+func (y *Year) Find(name string) Column {
+	if i := slices.IndexFunc(y.Columns, func(c Column) bool { return c.Name == name }); i >= 0 {
+		return y.Columns[i]
+	}
+	return Column{}
+}
+
+// choose returns the lock with the fewest machines that fits the budget, and among those the one with the fewest
+// minutes. One assumption may be changed.
+func (y *Year) choose(changed Assumption) string {
+	var best Column
+	fewest := 0.0
+	for _, col := range y.Candidates() {
+		minutes := y.minutesWith(col, changed)
+		isBetter := best.Name == "" || col.Machines < best.Machines || col.Machines == best.Machines && minutes < fewest
+		if minutes <= y.Budget.Minutes() && isBetter {
+			best, fewest = col, minutes
+		}
+	}
+	return best.Name
+}
+
+func (y *Year) minutesWith(col Column, changed Assumption) float64 {
+	seconds := 0.0
+	for _, c := range col.Costs {
+		assumed := y.AssumptionOf(c)
+		a := assumed
+		if changed.Fault == c.Fault {
+			a = changed
+		}
+		seconds += a.Rate * float64(c.Times) * c.withoutAt(a.Length, assumed.Length)
+	}
+	return max(seconds/60, col.Without.High)
+}
+
+// MostFactor is the largest change of an assumption that nearest tries.
+const MostFactor = 1000
+
+// nearest multiplies and divides each rate and each length alone by a growing factor. A length comes before its rate,
+// because a team can shorten a repair.
+func (y *Year) nearest() *Change {
+	const step = 1.01
+	for factor := step; factor <= MostFactor; factor *= step {
+		for _, isLength := range []bool{true, false} {
+			for _, a := range y.Assumed {
+				for _, by := range []float64{factor, 1 / factor} {
+					c := Change{Assumption: a.scaled(by, isLength), IsLength: isLength, IsMore: by > 1}
+					if c.Take = y.choose(c.Assumption); c.Take != y.Take && !c.isTooMuch() {
+						return &c
+					}
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// scaled leaves the size of a jump as it is. It was measured only once, and is no outage.
+func (a Assumption) scaled(by float64, isLength bool) Assumption {
+	switch {
+	case !isLength:
+		a.Rate *= by
+	case a.Kind() != Jump:
+		a.Length = time.Duration(math.Round(by * float64(a.Length)))
+	}
+	return a
+}
+
+// safest returns the lock whose interval lies below that of each lock with another number of machines. Locks with as
+// many machines differ only in their settings, and the one with the fewest minutes stands for them.
+func (y *Year) safest() string {
+	all := slices.DeleteFunc(y.Candidates(), func(c Column) bool { return c.TwoHolders == nil })
+	var best Column
+	for _, col := range all {
+		hasRival := slices.ContainsFunc(all, func(other Column) bool { return other.TwoHolders.Low > col.TwoHolders.High })
+		isInDoubt := slices.ContainsFunc(all, func(other Column) bool {
+			if other.Machines == col.Machines {
+				return other.TwoHolders.High < col.TwoHolders.Low
+			}
+			return other.TwoHolders.Low <= col.TwoHolders.High
+		})
+		if hasRival && !isInDoubt && (best.Name == "" || col.Without.Mean < best.Without.Mean) {
+			best = col
+		}
+	}
+	return best.Name
+}

@@ -1,0 +1,326 @@
+package year
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/internal/outage"
+	"lockchaos/report/stats"
+)
+
+// This file chooses the moments of the faults, by stratified sampling. Two holders need a rare moment, so that stratum
+// gets more tries than its share of the time, and each of them weighs less.
+
+// moment is a time in the run of a seed.
+type moment struct {
+	seed int64
+	at   time.Duration
+}
+
+// The strata: the states of the lock when a fault strikes.
+const (
+	// exposed: a rival will ask before the holder is done. With votes, the holder has a bare majority instead.
+	exposed = iota
+	held
+	free
+	strata
+)
+
+// stratum has all times of some runs without faults at which the lock was in one state.
+type stratum struct {
+	starts  []moment
+	lengths []time.Duration
+	total   time.Duration
+}
+
+func (s *stratum) add(seed int64, p, within outage.Period) {
+	p = p.Within(within)
+	if p.Length() > 0 {
+		s.starts = append(s.starts, moment{seed, p.From})
+		s.lengths = append(s.lengths, p.Length())
+		s.total += p.Length()
+	}
+}
+
+// at returns the moment after a share of the stratum's time.
+func (s *stratum) at(share float64) moment {
+	left := time.Duration(share * float64(s.total))
+	i := 0
+	for ; left > s.lengths[i]; i++ {
+		left -= s.lengths[i]
+	}
+	return moment{s.starts[i].seed, s.starts[i].at + left}
+}
+
+// calm is what the workers do without faults.
+type calm struct {
+	strata [strata]stratum
+	total  time.Duration
+	jobs   int
+}
+
+func (c *calm) share(stratum int) float64 {
+	return c.strata[stratum].total.Seconds() / c.total.Seconds()
+}
+
+// exposure returns the share of the exposed time. Its interval follows from the number of holds.
+func (c *calm) exposure() Estimate {
+	n := len(c.strata[exposed].starts)
+	holds := stats.NewRate(n, max(n, c.jobs))
+	if n == 0 {
+		return Estimate{High: holds.High * c.share(held)}
+	}
+	each := c.share(exposed) * float64(holds.Of) / float64(n)
+	return Estimate{c.share(exposed), each * holds.Low, each * holds.High}
+}
+
+// add sorts the time of a run into the strata.
+func (c *calm) add(seed int64, r *facts.Run, seen outage.Period) {
+	c.total += seen.Length()
+	released := seen.From
+	for _, g := range lockOf(r).Grants {
+		hold := outage.Period{From: g.Got(), To: seen.To}
+		if len(g.Releases) > 0 {
+			hold.To = g.Releases[0].Call.T
+		}
+		if seen.From <= hold.From && hold.From < seen.To {
+			c.jobs++
+		}
+		hold.From = max(hold.From, released)
+		safe := max(hold.From, exposedUntil(r, g, hold.To))
+		c.strata[free].add(seed, outage.Period{From: released, To: hold.From}, seen)
+		c.strata[exposed].add(seed, outage.Period{From: hold.From, To: safe}, seen)
+		c.strata[held].add(seed, outage.Period{From: safe, To: hold.To}, seen)
+		released = max(released, hold.To)
+	}
+	c.strata[free].add(seed, outage.Period{From: released, To: seen.To}, seen)
+}
+
+func exposedUntil(r *facts.Run, g *facts.Grant, end time.Duration) (until time.Duration) {
+	if r.Quorum() > 1 && g.Servers() == r.Quorum() {
+		return end
+	}
+	for _, o := range lockOf(r).Acquires {
+		if isRival := o.Call.Host != g.Host && o.Call.T < end; isRival && o.Ret != nil && r.Quorum() <= 1 {
+			until = max(until, min(o.Ret.T, end))
+		}
+	}
+	return until
+}
+
+// Each calls do for each number below n, at the same time if it can.
+type Each func(n int, do func(i int) error) error
+
+// effort is the simulated time of all workers together that one measurement may take. It bounds the processor time,
+// and unlike a timeout, it leaves the result the same on each machine.
+const effort = 2000 * time.Second
+
+// affordable returns how many runs of some length fit into some efforts, within limits.
+func (l *Lab) affordable(efforts int, length time.Duration, least, most int) int {
+	busy := min(float64(l.Scenario.Hosts), 2*math.Sqrt(float64(l.Scenario.Hosts)))
+	return min(max(int(float64(efforts)*effort.Seconds()/length.Seconds()/busy), least), most)
+}
+
+// watchCalm runs the workers without faults. Each run is short, because each try repeats its beginning.
+func (l *Lab) watchCalm(each Each) (*calm, error) {
+	seen := outage.Period{From: l.warmUp(), To: l.warmUp() + max(4*l.pace(), 2*time.Second)}
+	runs := make([]*facts.Run, l.affordable(16, seen.To, 16, 120))
+	seed := func(i int) int64 { return l.Seed<<10 + int64(i) }
+	err := each(len(runs), func(i int) (err error) {
+		runs[i], err = l.play(seed(i), nil, seen.To, false)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	c := new(calm)
+	for i, r := range runs {
+		c.add(seed(i), r, seen)
+		l.usualGap = max(l.usualGap, slices.MaxFunc(l.meter(r).Standstills(seen), outage.Longer).Length())
+	}
+	if c.jobs == 0 {
+		return nil, errors.New("no worker got the lock, even without a fault")
+	}
+	return c, nil
+}
+
+// sample has the tries of one fault in one stratum, on the machines with one role.
+type sample struct {
+	Assumption
+	stratum         int
+	first, machines int
+	tries           []*try
+	// isLong is set if the tries last longer than assumed. They show only how the cost grows with the length.
+	isLong bool
+}
+
+// weight is the share of all faults of its kind for which a sample stands.
+func (l *Lab) weight(x *sample, c *calm) float64 {
+	share := float64(x.machines) / float64(l.Lock.Machines)
+	if x.isLong {
+		return share
+	}
+	return share * c.share(x.stratum)
+}
+
+// draw adds some tries, evenly over the time of the stratum. An offset from 0 to 1 tells them from earlier ones.
+func (x *sample) draw(c *calm, n int, offset float64) (added []*try) {
+	for i := 0; i < n && c.strata[x.stratum].total > 0; i++ {
+		at := c.strata[x.stratum].at((float64(i) + offset) / float64(n))
+		added = append(added, &try{fault: x.Kind(), length: x.Length, machine: x.first + (len(x.tries)+i)%x.machines, moment: at})
+	}
+	x.tries = append(x.tries, added...)
+	return added
+}
+
+// samplesOf plans the first tries of a fault. The master has samples of its own.
+func (l *Lab) samplesOf(a Assumption, c *calm) (all []*sample) {
+	const leastTries, mostTries, longFactor = 8, 48, 16
+	roles := []sample{{machines: l.Lock.Machines}}
+	if l.Lock.System.Sentinels > 0 && a.Kind() != Upgrade {
+		roles = []sample{{machines: 1}, {first: 1, machines: l.Lock.Machines - 1}}
+	}
+	window := endOf(a.Kind().specs(strike{lock: l.Lock, in: l.Scenario, length: min(a.Length, l.horizon())})) + l.recovery()
+	for _, role := range roles {
+		tries := l.affordable(1, l.warmUp()+2*l.pace()+window, leastTries, mostTries)
+		if role.first > 0 { // a replica rarely matters
+			tries = leastTries / 2
+		}
+		for s := range strata {
+			x := &sample{Assumption: a, stratum: s, first: role.first, machines: role.machines}
+			share := c.share(s) / 2
+			if s == exposed {
+				share += 0.5
+			}
+			x.draw(c, min(int(math.Ceil(share*float64(tries))), role.machines*len(c.strata[s].starts)), 0.5)
+			all = append(all, x)
+		}
+		if a.Length < l.horizon() && a.Kind() != Jump {
+			x := &sample{Assumption: a, stratum: free, first: role.first, machines: role.machines, isLong: true}
+			x.Length = longFactor * l.horizon()
+			x.draw(c, 1, 0.5)
+			all = append(all, x)
+		}
+	}
+	return all
+}
+
+// times returns how often a year multiplies the rate of a fault.
+func (l *Lab) times(a Assumption) int {
+	if a.Kind() == Upgrade {
+		return 1
+	}
+	return l.Lock.Machines
+}
+
+// refine triples each sample whose standard error matters for the year, such as one that met a rare and long outage.
+func (l *Lab) refine(all []*sample, c *calm, offset float64) (added []*try) {
+	const leastError, leastShare = 6.0, 0.04 // seconds in a year, and of all of them
+	const fewBroken = 12                     // tries, which give a wide interval for two holders
+	var total float64
+	errorOf := map[*sample]float64{}
+	for _, x := range all {
+		var mean, square float64
+		n := float64(len(x.tries))
+		for _, t := range x.tries {
+			mean += t.loss.Without / n
+			square += t.loss.Without * t.loss.Without / n
+		}
+		if each := x.Rate * float64(l.times(x.Assumption)) * l.weight(x, c); !x.isLong && n > 0 {
+			total += each * mean
+			errorOf[x] = each * math.Sqrt(max(0, square-mean*mean)/max(1, n-1))
+		}
+	}
+	for _, x := range all {
+		isRare := len(x.tries) < fewBroken && slices.ContainsFunc(x.tries, func(t *try) bool { return t.hasBroke })
+		if errorOf[x] > max(leastError, leastShare*total) || isRare && !x.isLong {
+			added = append(added, x.draw(c, 2*len(x.tries), offset)...)
+		}
+	}
+	return added
+}
+
+// Measure fills a column with the cost of each fault that has a rate.
+func (l *Lab) Measure(col *Column, assumed []Assumption, each Each) error {
+	c, err := l.watchCalm(each)
+	if err != nil {
+		return err
+	}
+	assumed = slices.DeleteFunc(slices.Clone(assumed), func(a Assumption) bool { return a.Rate == 0 })
+	var samples []*sample
+	var tries []*try
+	for _, a := range assumed {
+		samples = append(samples, l.samplesOf(a, c)...)
+	}
+	for _, x := range samples {
+		tries = append(tries, x.tries...)
+	}
+	measure := func(i int) error { return l.measure(tries[i]) }
+	err = each(len(tries), measure)
+	for _, offset := range []float64{0.2, 0.7, 0.4} {
+		tries = l.refine(samples, c, offset)
+		err = cmp.Or(err, each(len(tries), measure))
+	}
+	if err != nil {
+		return err
+	}
+	col.Jobs = float64(c.jobs) / c.total.Seconds()
+	for _, a := range assumed {
+		col.Costs = append(col.Costs, l.costOf(a, c, samples))
+	}
+	return nil
+}
+
+// costOf weighs each try by the share of its machines, and by that of its stratum.
+func (l *Lab) costOf(a Assumption, c *calm, samples []*sample) Cost {
+	cost := Cost{Fault: a.Fault, Times: l.times(a), Horizon: l.horizon()}
+	var chances []Estimate
+	for _, x := range samples {
+		if x.Fault != a.Fault {
+			continue
+		}
+		var loss, slope Loss
+		for _, t := range x.tries {
+			weight := l.weight(x, c) / float64(len(x.tries))
+			loss = loss.plus(t.loss, weight)
+			slope = slope.plus(t.slope, weight)
+		}
+		cost.Slope = cost.Slope.plus(slope, 1)
+		if x.isLong {
+			cost.AtHorizon = cost.AtHorizon.plus(loss.plus(slope, (cost.Horizon-x.Length).Seconds()), 1)
+			continue
+		}
+		cost.Loss = cost.Loss.plus(loss, 1)
+		cost.Tries += len(x.tries)
+		chances = append(chances, l.chanceIn(x.stratum, x.tries, c).times(float64(x.machines)/float64(l.Lock.Machines)))
+	}
+	cost.TwoHolders = new(sum(chances))
+	return cost
+}
+
+// chanceIn returns the chance that a fault strikes in a stratum, and causes two holders. If no try has shown that,
+// the bound rests on the exposed moments. A failover comes later than its fault, so then each of those counts in full.
+func (l *Lab) chanceIn(stratum int, tries []*try, c *calm) Estimate {
+	broken := 0
+	for _, t := range tries {
+		if t.hasBroke {
+			broken++
+		}
+	}
+	weight, rate := Estimate{Mean: c.share(stratum)}, stats.NewRate(broken, len(tries))
+	weight.Low, weight.High = weight.Mean, weight.Mean
+	switch {
+	case stratum == exposed:
+		weight = c.exposure()
+	case broken == 0:
+		return Estimate{}
+	}
+	if broken == 0 && l.Lock.System.Sentinels > 0 {
+		rate.High = 1
+	}
+	return Estimate{weight.Mean * float64(broken) / float64(max(1, len(tries))), weight.Low * rate.Low, weight.High * rate.High}
+}

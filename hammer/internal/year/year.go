@@ -1,0 +1,159 @@
+package year
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// This file adds up the costs.
+
+// Year is the part of hammer.json that says what a year costs.
+type Year struct {
+	TTL time.Duration `json:"ttl"`
+	// DownAfter is 0 if no lock has Sentinels, or if they differ.
+	DownAfter time.Duration `json:"down_after,omitempty"`
+	// HasOtherTimeouts is set if the cells had another lease or down-after than the year.
+	HasOtherTimeouts bool `json:"other_timeouts,omitempty"`
+	// Rest is the mean time from a release to the next job of that worker.
+	Rest time.Duration `json:"rest"`
+	// Jobs is the number of jobs in a second. Odds is the command that counts the pauses of workers.
+	Jobs float64 `json:"jobs_per_second"`
+	Odds string  `json:"odds"`
+	// Budget is the most time without work.
+	Budget  time.Duration `json:"budget"`
+	Assumed []Assumption  `json:"assumed"`
+	Columns []Column      `json:"locks"`
+	// Take names the lock to take, or is "". Nearest is the smallest change of one assumption that changes that.
+	Take    string  `json:"take,omitempty"`
+	Nearest *Change `json:"nearest,omitempty"`
+	// Safest names the lock that has clearly the fewest faults with two holders, or is "".
+	Safest string `json:"fewest_two_holders,omitempty"`
+}
+
+// Column is the year of one lock.
+type Column struct {
+	Name string `json:"name"`
+	// Lock is its text for --locks.
+	Lock     string `json:"lock"`
+	Machines int    `json:"machines"`
+	// IsRecipe is set for the column that only the year has.
+	IsRecipe bool `json:"recipe,omitempty"`
+	// IsReal is set if the costs come from the cells on real servers.
+	IsReal bool `json:"real,omitempty"`
+	// IsSuspect is set if the test has found a problem with the lock, so that it cannot be the choice.
+	IsSuspect bool `json:"suspect,omitempty"`
+	// Unmeasured says why the column has no costs. Command would measure them, or is "".
+	Unmeasured string `json:"unmeasured,omitempty"`
+	Command    string `json:"command,omitempty"`
+	// Jobs is the number of jobs in a second without faults.
+	Jobs  float64 `json:"jobs_per_second,omitempty"`
+	Costs []Cost  `json:"costs,omitempty"`
+	// These are the sums for a year. TwoHolders counts faults, and is nil if it was not measured.
+	Without    Estimate  `json:"minutes_without_work"`
+	Slow       Estimate  `json:"minutes_slow"`
+	TwoHolders *Estimate `json:"two_holders,omitempty"`
+}
+
+// Cost is the mean cost of one fault of any one machine.
+type Cost struct {
+	Fault string `json:"fault"`
+	// Times multiplies the rate. It is the number of machines, but 1 for an upgrade, which includes them all.
+	Times int `json:"times"`
+	Tries int `json:"tries"`
+	Loss
+	// TwoHolders is the chance that the fault causes two holders, or nil.
+	TwoHolders *Estimate `json:"two_holders,omitempty"`
+	// From the length Horizon on, each further second of the fault adds Slope. If the assumed fault is shorter,
+	// AtHorizon is the loss of one that long.
+	Horizon   time.Duration `json:"horizon"`
+	AtHorizon Loss          `json:"at_horizon,omitzero"`
+	Slope     Loss          `json:"slope,omitzero"`
+}
+
+// Loss has seconds without work, and seconds of slow work.
+type Loss struct {
+	Without float64 `json:"seconds_without_work"`
+	Slow    float64 `json:"seconds_slow"`
+}
+
+func (l Loss) plus(other Loss, weight float64) Loss {
+	return Loss{l.Without + weight*other.Without, l.Slow + weight*other.Slow}
+}
+
+// withoutAt returns the seconds without work for a fault of another length than the assumed one. It interpolates
+// between the measured lengths.
+func (c Cost) withoutAt(length, assumed time.Duration) float64 {
+	beyond := (length - c.Horizon).Seconds()
+	atHorizon := c.AtHorizon.Without
+	if assumed >= c.Horizon {
+		atHorizon = c.Without - c.Slope.Without*(assumed-c.Horizon).Seconds()
+	}
+	switch {
+	case length == assumed:
+		return c.Without
+	case beyond >= 0:
+		return max(0, atHorizon) + c.Slope.Without*beyond
+	case assumed >= c.Horizon:
+		return atHorizon * length.Seconds() / c.Horizon.Seconds()
+	case length < assumed:
+		return c.Without * length.Seconds() / assumed.Seconds()
+	}
+	return atHorizon + (atHorizon-c.Without)*beyond/(c.Horizon-assumed).Seconds()
+}
+
+// Estimate is a mean with its 95 % interval. If it never happened, only High is above 0. Minutes have no other interval.
+type Estimate struct {
+	Mean float64 `json:"mean"`
+	Low  float64 `json:"low,omitempty"`
+	High float64 `json:"high,omitempty"`
+}
+
+func (e Estimate) times(n float64) Estimate { return Estimate{n * e.Mean, n * e.Low, n * e.High} }
+
+// sum takes the errors for independent.
+func sum(all []Estimate) (total Estimate) {
+	var below, above float64
+	for _, e := range all {
+		total.Mean += e.Mean
+		below = math.Hypot(below, e.Mean-e.Low)
+		above = math.Hypot(above, e.High-e.Mean)
+	}
+	total.Low, total.High = total.Mean-below, total.Mean+above
+	return total
+}
+
+// AssumptionOf returns the assumption behind a cost.
+func (y *Year) AssumptionOf(c Cost) Assumption {
+	if i := slices.IndexFunc(y.Assumed, func(a Assumption) bool { return a.Fault == c.Fault }); i >= 0 {
+		return y.Assumed[i]
+	}
+	return Assumption{Fault: c.Fault}
+}
+
+// addUp sets the sums of a column. Minutes that never happened get a bound: with 95 % confidence, fewer than 3 in all
+// tries would have cost a lease.
+func (y *Year) addUp(col *Column) {
+	var loss Loss
+	var chances []Estimate
+	faults, tries := 0.0, 0
+	for _, c := range col.Costs {
+		n := y.AssumptionOf(c).Rate * float64(c.Times)
+		loss = loss.plus(c.Loss, n)
+		faults += n
+		tries += c.Tries
+		if c.TwoHolders != nil {
+			chances = append(chances, c.TwoHolders.times(n))
+		}
+	}
+	minutes := func(seconds float64) Estimate {
+		if seconds > 0 {
+			return Estimate{Mean: seconds / 60}
+		}
+		return Estimate{High: faults * y.TTL.Minutes() * min(1, 3/float64(max(1, tries)))}
+	}
+	col.Without, col.Slow = minutes(loss.Without), minutes(loss.Slow)
+	if !col.IsReal {
+		col.TwoHolders = new(sum(chances))
+	}
+}
