@@ -70,8 +70,7 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 				t.Errorf("%s: the cause has become more frequent", f.Name)
 			}
 		}
-		was, _ := plain.result.IdleShare(before)
-		now, _ := advised.result.IdleShare(after)
+		was, now := idleShare(plain), idleShare(advised)
 		t.Logf("%s: %d incidents and %.1f %% without work, against %d and %.1f %%", x.advised, after.Rows[0].TwoHolders, 100*now, before.Rows[0].TwoHolders, 100*was)
 		if now > was*1.1 && x.price == "" {
 			t.Errorf("%s has longer outages, and names no price", x.advised)
@@ -88,7 +87,7 @@ func TestTheRecipeSurvivesRandomFaultsInACrowd(t *testing.T) {
 		o.World, o.For = scenario.Local, 4*time.Minute
 		real, _, _ := onServers(t, o)
 		for _, c := range []*Call{simulation, real} {
-			share, _ := c.result.IdleShare(c.result.Locks()[0])
+			share := idleShare(c)
 			t.Logf("%d workers, %s: %.1f %% without work", workers, c.result.World, 100*share)
 			if c.Describe().ExitCode != results.ExitExpected || len(c.result.Locks()[0].Mistakes()) > 0 || share > 0.3 {
 				t.Error(said(t, c))
@@ -96,3 +95,6 @@ func TestTheRecipeSurvivesRandomFaultsInACrowd(t *testing.T) {
 		}
 	}
 }
+
+// idleShare returns the mean share of a run in which nobody could work. The call has one lock and one guard.
+func idleShare(c *Call) float64 { return c.result.Rows[0].Random.Idle / float64(c.result.Rows[0].Runs) }

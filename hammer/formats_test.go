@@ -49,7 +49,7 @@ func TestAllFormatsGiveTheSameDecisionAndConditions(t *testing.T) {
 		return func(r *tally.Result) { onOwnRedis(r, &tally.Answer{Cause: cause, Said: "an error"}) }
 	}
 	for says, change := range map[string]func(*tally.Result){
-		"Down-after is 1 s for Sentinel (stock: 30 s)": func(*tally.Result) {},
+		"Guard the data with a version number": func(*tally.Result) {},
 		"FAILED: <b>*my*</b> [lock] has the bug x": func(r *tally.Result) {
 			r.Rows[0].Lock, r.Rows[0].Mistakes = "<b>*my*</b> [lock]", []tally.Mistake{{Name: "x", Words: "it did"}}
 		},
@@ -84,11 +84,11 @@ func TestAllFormatsGiveTheSameDecisionAndConditions(t *testing.T) {
 
 func TestTheDefaultAnswerFitsAScreen(t *testing.T) {
 	c := saved(t)
-	if text := written(t, c, "terminal", "DIR"); strings.Count(text, "\n") > 50 || !strings.Contains(text, "Porcupine checked mutual exclusion") {
+	if text := written(t, c, "terminal", "DIR"); strings.Count(text, "\n") > 45 || !strings.Contains(text, "Porcupine checked mutual exclusion") {
 		t.Errorf("%d lines:\n%s", strings.Count(text, "\n"), text)
 	}
 	comment := written(t, c, "comment", "")
-	for _, words := range []string{"| Sentinel |", "redsync v4.", "go-redis v9.", "chaos at commit ", "Tested on 20", "down-after 1s"} {
+	for _, words := range []string{"| Sentinel |", "redsync v4.", "go-redis v9.", "chaos at commit ", "Tested on 20", "down-after 1s", "Down-after is 1 s for Sentinel (stock: 30 s)"} {
 		if !strings.Contains(comment, words) {
 			t.Errorf("the comment lacks %q:\n%s", words, comment)
 		}
@@ -113,6 +113,9 @@ func checkPage(t *testing.T, dir string) {
 		_, section, _ := strings.Cut(page, `<section id="`+link[1]+`">`)
 		section, _, _ = strings.Cut(section, "</section>")
 		cell, number := link[2], regexp.MustCompile(`[\d.]+ s$|\d+×`).FindString(link[2])
+		if strings.Contains(cell, " at ") { // that is a lease
+			number = ""
+		}
 		_, story, _ := strings.Cut(section, "</h3>")
 		if section == "" || strings.Contains(section, "The saved runs lack") || !strings.Contains(story, number) {
 			t.Errorf("the cell %s (%s) has this evidence: %s", link[1], cell, markup["html"].ReplaceAllString(section, " "))

@@ -142,3 +142,11 @@ func TestRandomFaultsFindWhatNobodyStaged(t *testing.T) {
 		t.Error("Redlock never loses its lock")
 	}
 }
+
+func TestAFewRandomFaultsTellNothing(t *testing.T) {
+	t.Parallel()
+	o := randomOptions(time.Minute, "single")
+	o.Every = time.Minute
+	c, _ := simulated(t, o, nil)
+	expect(t, c, results.ExitInconclusive, "too few faults to tell", "for any cause untested")
+}

@@ -44,6 +44,16 @@ func hammerCommand() *cobra.Command { return newHammerFlags().command() }
 
 const hammerHelp = `hammer shows what each fault does to a lock: whether two workers get it at once, and whether the work goes on. The workers add 1 to a counter under the lock, while chaos injects the faults. By default, it tests one Redis, Sentinel and Redlock: each alone, with a fence, and with a version number. Every lock gets the same faults. It prints a table, and writes an HTML page with plots.
 
+It then simulates what a year costs with each lock, with your --ttl and --down-after or stock ones. It names the lock with the fewest machines whose minutes without work fit --budget. --assume changes how often each machine fails, and for how long. Give a rate, a length or both:
+  deaths=2/year,15m      It dies until its repair.
+  crashes=2/year,100ms   It crashes, and is back at once.
+  hangs=2/year,20s       It hangs.
+  cuts=0.5/year,1m       It is cut off alone.
+  splits=0.5/year,1m     It is cut off with a worker.
+  jumps=0.5/year,1m      Its clock is set forward.
+  upgrades=4/year,10s    It is stopped in its turn, a master after a planned failover.
+  jobs=2/s               The rate of jobs. Without it, --rest decides.
+
 Faults of the worker that has the lock:
   pause              The worker checks its lease, and is paused until after the lease has ended.
   late-write         The worker's write arrives after the lease has ended.
@@ -82,10 +92,10 @@ Exit codes:
 func (f *hammerFlags) command() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "hammer",
-		Short: "Show which faults give a lock to two workers, or stop the work",
+		Short: "Show which faults break each lock, and which lock to take",
 		Long:  hammerHelp + seeManual("hammer"),
 		Example: `  chaos hammer
-  chaos hammer --on sim --seed 7
+  chaos hammer --on sim --ttl 30s --work 200ms --assume deaths=1h --budget 99.9%
   chaos hammer --faults random --on sim --for 24h --guard none
   chaos hammer --for 30m --locks redlock:hardened,redisson@4.8.0
   chaos hammer --locks etcd --work 0s-2s --faults server-pause --every 5s

@@ -12,7 +12,7 @@ import (
 
 // This file explains the words of the table, and says who has checked it.
 
-const randomLegend = "A cell counts the incidents in the runs of all guards."
+const randomLegend = "A cell counts the incidents in the runs of all guards. The counts rank no lock: a slower one does fewer jobs, so fewer faults hit a holder. Staged faults choose a lock."
 
 // meanings explains each outcome that the table has.
 func (t table) meanings() (all []string) {

@@ -40,7 +40,7 @@ func (t table) causes() (all []line) {
 		}
 	}
 	if all == nil {
-		all = append(all, t.line(1, "for any cause", func(*tally.Lock) cell { return cell{Text: "none", Tone: good} }))
+		all = append(all, t.line(1, "for any cause", noneCell))
 	}
 	return all
 }
@@ -61,7 +61,15 @@ func causeCell(l *tally.Lock, k *plan.Kind) cell {
 	case !l.Applies(k):
 		return cell{Text: notApplicable}
 	}
-	return cell{Text: "none", Tone: good}
+	return noneCell(l)
+}
+
+// noneCell has no colour, because chance proves no safety.
+func noneCell(l *tally.Lock) cell {
+	if !slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return !row.HasTooFewFaults() }) {
+		return untestedCell
+	}
+	return cell{Text: "none"}
 }
 
 func (t table) randomMeasures() []line {
@@ -113,6 +121,9 @@ func (t table) shrinkCommand(page string) string {
 
 func (t table) randomReach() string {
 	const fewestRounds = 10
+	if slices.ContainsFunc(t.r.Rows, (*tally.Row).HasTooFewFaults) {
+		return ""
+	}
 	words := "These faults are far more frequent than in production, which exaggerates the causes that need several. Half of the pauses begin just before a write. " +
 		`So no number here is a rate for production, and "none" is no proof of safety.`
 	if t.r.Rounds < fewestRounds {

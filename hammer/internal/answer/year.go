@@ -215,6 +215,14 @@ func recipeAdvice(y *year.Year) string {
 	return "docs/redsync.md has the recipe."
 }
 
+// span is a computed time, with two digits that count.
+func span(d time.Duration) string {
+	if d > 2*time.Minute && d < 10*time.Minute {
+		return rough(d.Minutes()) + " min"
+	}
+	return duration.Long(d)
+}
+
 func nearest(y *year.Year) string {
 	c := y.Nearest
 	if c == nil {
@@ -228,7 +236,7 @@ func nearest(y *year.Year) string {
 		then = "take " + c.Take
 	}
 	if c.IsLength {
-		return "If " + fmt.Sprintf(c.Kind().Lasts, than+duration.Long(c.Length)) + ", " + then + "."
+		return "If " + fmt.Sprintf(c.Kind().Lasts, than+span(c.Length)) + ", " + then + "."
 	}
 	return "If each machine has " + than + c.Kind().Count(rough(c.Rate)) + " a year, " + then + "."
 }
@@ -312,7 +320,7 @@ func onZones(y *year.Year) string {
 	}
 	left := y.Budget - time.Duration(y.Find(y.Take).Without.Mean*float64(time.Minute))
 	return fmt.Sprintf("An outage of a zone or a network changes the choice if it stops %s for over %s a year, while your workers could go on. You then need a lock whose majority is in other zones.",
-		y.Take, duration.Long(left))
+		y.Take, span(left))
 }
 
 func onCells(y *year.Year) string {

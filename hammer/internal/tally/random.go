@@ -3,13 +3,12 @@ package tally
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/internal/tolerance"
-	"lockchaos/report/stats"
 	"lockchaos/results"
 )
 
@@ -109,25 +108,6 @@ func StatisticsOf(rows ...*Row) *Statistics {
 	return sum
 }
 
-// TwoHolders returns the share of the undisturbed runs in which two workers had the lock.
-func (x *Statistics) TwoHolders() stats.Rate { return stats.NewRate(x.With[anyCause], x.Undisturbed) }
-
-// IdleShare returns the mean share of a run in which nobody could work, and its standard error. It leaves out the runs
-// with a fence if there are others, because a stuck fence is no outage of the lock.
-func (r *Result) IdleShare(l *Lock) (share, standardError float64) {
-	rows, runs := r.Unfenced(l), 0.0
-	for _, row := range rows {
-		runs += float64(row.Runs)
-	}
-	x := StatisticsOf(rows...)
-	share = x.Idle / max(1, runs)
-	const fewest = 20 // fewer runs do not show their spread
-	if runs < fewest {
-		return share, math.Inf(1)
-	}
-	return share, math.Sqrt(max(0, x.IdleSquares/runs-share*share) / (runs - 1))
-}
-
 // Unfenced returns the rows of a lock whose guard checks no token, or all if there is none.
 func (r *Result) Unfenced(l *Lock) []*Row {
 	if rows := slices.DeleteFunc(slices.Clone(l.Rows), r.ChecksTokens); len(rows) > 0 {
@@ -143,8 +123,16 @@ func (row *Row) gap() *Problem {
 		return row.Gap
 	case x.Faults == 0:
 		return &Problem{Words: "no fault took effect: use a longer --for, or a shorter --every"}
+	case row.HasTooFewFaults():
+		return &Problem{Words: "too few faults to tell, only " + strconv.Itoa(x.Faults) + " took effect: use a longer --for, or a shorter --every"}
 	}
 	return nil
+}
+
+// HasTooFewFaults reports whether a row has met no second holder, and so few random faults that this means nothing.
+func (row *Row) HasTooFewFaults() bool {
+	const fewest = 20
+	return row.Random != nil && row.Random.Faults < fewest && row.TwoHolders == 0
 }
 
 // HasGap reports whether the row proves less than it should.

@@ -149,14 +149,13 @@ func (a *Assumption) read(text string) error {
 	for part := range strings.SplitSeq(text, ",") {
 		part = strings.TrimSpace(part)
 		length, noLength := time.ParseDuration(part)
-		number, _, isRate := strings.Cut(part, "/")
-		switch {
-		case !hasRate && (isRate || part == "0"):
-			rate, err := law.ParseRate(part)
-			if n, noNumber := strconv.ParseFloat(number, 64); err != nil && (noNumber != nil || n != 0) {
+		switch isRate := strings.Contains(part, "/") || part == "0"; {
+		case isRate && !hasRate:
+			rate, err := readRate(part)
+			if err != nil {
 				return err
 			}
-			a.Rate, hasRate = rate*Length.Seconds(), true
+			a.Rate, hasRate = rate, true
 		case !hasLength && noLength == nil && length >= 0 && length <= longestFault:
 			a.Length, hasLength = length, true
 		default:
@@ -167,6 +166,16 @@ func (a *Assumption) read(text string) error {
 		return fmt.Errorf("faults that take over %g %% of the time overlap, so their costs do not add up: use --faults random", 100*mostTrouble)
 	}
 	return nil
+}
+
+// readRate also takes zero, with or without a unit. It returns the number in a year.
+func readRate(text string) (float64, error) {
+	if number, unit, _ := strings.Cut(text, "/"); number == "0" {
+		_, err := law.ParseRate("1/" + cmp.Or(unit, "year"))
+		return 0, err
+	}
+	rate, err := law.ParseRate(text)
+	return rate * Length.Seconds(), err
 }
 
 func (a Assumption) isTooMuch() bool {

@@ -1,0 +1,108 @@
+package year
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestAssume(t *testing.T) {
+	for text, want := range map[string]Assumption{
+		"deaths=1/year":        {Rate: 1, Length: 15 * time.Minute},
+		"deaths=1h":            {Rate: 2, Length: time.Hour},
+		" deaths = 1h, 3/year": {Rate: 3, Length: time.Hour},
+		"deaths=1/day,1s":      {Rate: 365, Length: time.Second},
+		"deaths=0":             {Length: 15 * time.Minute},
+		"deaths=0/year,0":      {},
+		"deaths=0s":            {Rate: 2},
+	} {
+		all, _, err := Assume([]string{text})
+		if err != nil || math.Abs(all[0].Rate-want.Rate) > 1e-9 || all[0].Length != want.Length || !all[0].IsUsers || all[1].IsUsers {
+			t.Errorf("%q: %+v, %v", text, all, err)
+		}
+	}
+	for text, says := range map[string]string{
+		"death=1h": "did you mean deaths", "deaths": "expected a rate, a length", "deaths=2": "expected a rate, a length",
+		"deaths=2/month": "the units are", "deaths=-1/year": "expected a rate like", "deaths=-1s": "expected a rate, a length",
+		"deaths=1h,2h": "expected a rate, a length", "deaths=NaN/year": "expected a rate like", "deaths=0/moon": "the units are",
+		"deaths=1/h": "overlap", "hangs=1s": "hangs is given twice", "jobs=0/s": "expected a rate like", "jobs=1/year": "expected 1/h to 1000/s",
+	} {
+		if _, _, err := Assume([]string{"hangs=0", text}); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%q: %v, expected %q", text, err, says)
+		}
+	}
+}
+
+func FuzzAssume(f *testing.F) {
+	f.Add("deaths=2/year,15m")
+	f.Add("jobs=3/min")
+	f.Fuzz(func(t *testing.T, text string) {
+		all, _, _ := Assume([]string{text})
+		for _, a := range all {
+			if !(a.Rate >= 0) || a.Length < 0 || a.isTooMuch() {
+				t.Errorf("%q gives %+v", text, a)
+			}
+		}
+	})
+}
+
+func TestReadBudget(t *testing.T) {
+	const refused = -1
+	for text, want := range map[string]time.Duration{
+		"": 3153600 * time.Millisecond, "99.9 %": 31536 * time.Second, "100%": 0, "30m": 30 * time.Minute,
+		"99.99": refused, "101%": refused, "0.01%": refused, "NaN%": refused, "-1m": refused,
+	} {
+		if got, err := ReadBudget(text); (err != nil) != (want == refused) || err == nil && got != want {
+			t.Errorf("%q: %s, %v", text, got, err)
+		}
+	}
+}
+
+// twoLocks has one that is down during a death, and one that is back after 30 s.
+func twoLocks(budget time.Duration) *Year {
+	column := func(name string, machines int, without, slope, low, high float64) Column {
+		return Column{Name: name, Machines: machines, Costs: []Cost{{
+			Fault: Death.Name, Times: 1, Tries: 10, Horizon: 30 * time.Second, Loss: Loss{Without: without}, Slope: Loss{Without: slope},
+			TwoHolders: &Estimate{(low + high) / 2, low, high},
+		}}}
+	}
+	return &Year{
+		TTL: time.Second, Budget: budget, Assumed: []Assumption{{Fault: Death.Name, Rate: 2, Length: 10 * time.Minute}},
+		Columns: []Column{column("three", 3, 30, 0, 0.1, 0.2), column("one", 1, 600, 1, 0.3, 0.4)},
+	}
+}
+
+func TestDecide(t *testing.T) {
+	for name, x := range map[string]struct {
+		budget             time.Duration
+		change             func(*Year)
+		take, then, safest string
+		length             time.Duration
+		rate               float64
+	}{
+		"the fewest machines":  {40 * time.Minute, func(*Year) {}, "one", "three", "three", 20 * time.Minute, 2},
+		"a shorter repair":     {10 * time.Minute, func(*Year) {}, "three", "one", "three", 5 * time.Minute, 2},
+		"none fits":            {30 * time.Second, func(*Year) {}, "", "three", "three", 10 * time.Minute, 1},
+		"a lock with a bug":    {time.Hour, func(y *Year) { y.Columns[1].IsSuspect = true }, "three", "", "", 10 * time.Minute, 120},
+		"one without a year":   {time.Hour, func(y *Year) { y.Columns[1].Unmeasured = "no" }, "three", "", "", 10 * time.Minute, 120},
+		"intervals that touch": {40 * time.Minute, func(y *Year) { y.Columns[0].Costs[0].TwoHolders.High = 0.3 }, "one", "three", "", 20 * time.Minute, 2},
+	} {
+		y := twoLocks(x.budget)
+		x.change(y)
+		y.Decide()
+		isNear := func(a, b float64) bool { return math.Abs(a/b-1) < 0.02 }
+		if c := y.Nearest; y.Take != x.take || y.Safest != x.safest || c.Take != x.then || !isNear(c.Rate, x.rate) || !isNear(c.Length.Seconds(), x.length.Seconds()) {
+			t.Errorf("%s: take %q, safest %q, nearest %+v", name, y.Take, y.Safest, *c)
+		}
+	}
+}
+
+func TestWhatNeverHappenedIsNoZero(t *testing.T) {
+	y := twoLocks(0)
+	y.Columns[0].Costs[0].Without = 0
+	y.Decide()
+	if got := y.Columns[0].Without; got.Mean != 0 || got.High == 0 || y.Take != "" {
+		t.Errorf("%+v fits a budget of 0: %q", got, y.Take)
+	}
+}
