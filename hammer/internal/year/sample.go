@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/internal/outage"
 	"lockchaos/report/stats"
+	"lockchaos/scenario"
 )
 
 // This file chooses the moments of the faults, by stratified sampling. Two holders need a rare moment, so that stratum
@@ -17,8 +18,9 @@ import (
 
 // moment is a time in the run of a seed.
 type moment struct {
-	seed int64
-	at   time.Duration
+	seed   int64
+	at     time.Duration
+	holder string // or ""
 }
 
 // The strata: the states of the lock when a fault strikes.
@@ -37,10 +39,10 @@ type stratum struct {
 	total   time.Duration
 }
 
-func (s *stratum) add(seed int64, p, within outage.Period) {
+func (s *stratum) add(seed int64, holder string, p, within outage.Period) {
 	p = p.Within(within)
 	if p.Length() > 0 {
-		s.starts = append(s.starts, moment{seed, p.From})
+		s.starts = append(s.starts, moment{seed, p.From, holder})
 		s.lengths = append(s.lengths, p.Length())
 		s.total += p.Length()
 	}
@@ -53,7 +55,9 @@ func (s *stratum) at(share float64) moment {
 	for ; left > s.lengths[i]; i++ {
 		left -= s.lengths[i]
 	}
-	return moment{s.starts[i].seed, s.starts[i].at + left}
+	m := s.starts[i]
+	m.at += left
+	return m
 }
 
 // calm is what the workers do without faults.
@@ -92,12 +96,12 @@ func (c *calm) add(seed int64, r *facts.Run, seen outage.Period) {
 		}
 		hold.From = max(hold.From, released)
 		safe := max(hold.From, exposedUntil(r, g, hold.To))
-		c.strata[free].add(seed, outage.Period{From: released, To: hold.From}, seen)
-		c.strata[exposed].add(seed, outage.Period{From: hold.From, To: safe}, seen)
-		c.strata[held].add(seed, outage.Period{From: safe, To: hold.To}, seen)
+		c.strata[free].add(seed, "", outage.Period{From: released, To: hold.From}, seen)
+		c.strata[exposed].add(seed, g.Host, outage.Period{From: hold.From, To: safe}, seen)
+		c.strata[held].add(seed, g.Host, outage.Period{From: safe, To: hold.To}, seen)
 		released = max(released, hold.To)
 	}
-	c.strata[free].add(seed, outage.Period{From: released, To: seen.To}, seen)
+	c.strata[free].add(seed, "", outage.Period{From: released, To: seen.To}, seen)
 }
 
 func exposedUntil(r *facts.Run, g *facts.Grant, end time.Duration) (until time.Duration) {
@@ -153,25 +157,35 @@ type sample struct {
 	Assumption
 	stratum         int
 	first, machines int
-	tries           []*try
+	// cutsHolder is set if a split has the holder on the side of the machine.
+	cutsHolder bool
+	// share is that of all faults in the stratum for which the sample stands.
+	share float64
 	// isLong is set if the tries last longer than assumed. They show only how the cost grows with the length.
 	isLong bool
+	tries  []*try
 }
 
 // weight is the share of all faults of its kind for which a sample stands.
-func (l *Lab) weight(x *sample, c *calm) float64 {
-	share := float64(x.machines) / float64(l.Lock.Machines)
+func (x *sample) weight(c *calm) float64 {
 	if x.isLong {
-		return share
+		return x.share
 	}
-	return share * c.share(x.stratum)
+	return x.share * c.share(x.stratum)
 }
 
 // draw adds some tries, evenly over the time of the stratum. An offset from 0 to 1 tells them from earlier ones.
 func (x *sample) draw(c *calm, n int, offset float64) (added []*try) {
 	for i := 0; i < n && c.strata[x.stratum].total > 0; i++ {
-		at := c.strata[x.stratum].at((float64(i) + offset) / float64(n))
-		added = append(added, &try{fault: x.Kind(), length: x.Length, machine: x.first + (len(x.tries)+i)%x.machines, moment: at})
+		t := &try{fault: x.Kind(), length: x.Length, machine: x.first + (len(x.tries)+i)%x.machines, worker: scenario.HostName(0)}
+		t.moment = c.strata[x.stratum].at((float64(i) + offset) / float64(n))
+		switch {
+		case x.cutsHolder:
+			t.worker = t.holder
+		case t.worker == t.holder:
+			t.worker = scenario.HostName(1)
+		}
+		added = append(added, t)
 	}
 	x.tries = append(x.tries, added...)
 	return added
@@ -180,30 +194,37 @@ func (x *sample) draw(c *calm, n int, offset float64) (added []*try) {
 // samplesOf plans the first tries of a fault. The master has samples of its own.
 func (l *Lab) samplesOf(a Assumption, c *calm) (all []*sample) {
 	const leastTries, mostTries, longFactor = 8, 48, 16
+	add := func(x sample, tries int) {
+		x.draw(c, min(tries, x.machines*len(c.strata[x.stratum].starts)), 0.5)
+		all = append(all, &x)
+	}
 	roles := []sample{{machines: l.Lock.Machines}}
 	if l.Lock.System.Sentinels > 0 && a.Kind() != Upgrade {
 		roles = []sample{{machines: 1}, {first: 1, machines: l.Lock.Machines - 1}}
 	}
 	window := endOf(a.Kind().specs(strike{lock: l.Lock, in: l.Scenario, length: min(a.Length, l.horizon())})) + l.recovery()
 	for _, role := range roles {
+		role.Assumption, role.share = a, float64(role.machines)/float64(l.Lock.Machines)
 		tries := l.affordable(1, l.warmUp()+2*l.pace()+window, leastTries, mostTries)
 		if role.first > 0 { // a replica rarely matters
 			tries = leastTries / 2
 		}
 		for s := range strata {
-			x := &sample{Assumption: a, stratum: s, first: role.first, machines: role.machines}
-			share := c.share(s) / 2
-			if s == exposed {
+			x, share := role, c.share(s)/2
+			if x.stratum = s; s == exposed {
 				share += 0.5
 			}
-			x.draw(c, min(int(math.Ceil(share*float64(tries))), role.machines*len(c.strata[s].starts)), 0.5)
-			all = append(all, x)
+			if a.Kind() == Split && s != free {
+				withHolder := x
+				withHolder.cutsHolder, withHolder.share = true, x.share/float64(l.Scenario.Hosts)
+				add(withHolder, 1)
+				x.share -= withHolder.share
+			}
+			add(x, int(math.Ceil(share*float64(tries))))
 		}
 		if a.Length < l.horizon() && a.Kind() != Jump {
-			x := &sample{Assumption: a, stratum: free, first: role.first, machines: role.machines, isLong: true}
-			x.Length = longFactor * l.horizon()
-			x.draw(c, 1, 0.5)
-			all = append(all, x)
+			role.stratum, role.isLong, role.Length = free, true, longFactor*l.horizon()
+			add(role, 1)
 		}
 	}
 	return all
@@ -230,7 +251,7 @@ func (l *Lab) refine(all []*sample, c *calm, offset float64) (added []*try) {
 			mean += t.loss.Without / n
 			square += t.loss.Without * t.loss.Without / n
 		}
-		if each := x.Rate * float64(l.times(x.Assumption)) * l.weight(x, c); !x.isLong && n > 0 {
+		if each := x.Rate * float64(l.times(x.Assumption)) * x.weight(c); !x.isLong && n > 0 {
 			total += each * mean
 			errorOf[x] = each * math.Sqrt(max(0, square-mean*mean)/max(1, n-1))
 		}
@@ -285,7 +306,7 @@ func (l *Lab) costOf(a Assumption, c *calm, samples []*sample) Cost {
 		}
 		var loss, slope Loss
 		for _, t := range x.tries {
-			weight := l.weight(x, c) / float64(len(x.tries))
+			weight := x.weight(c) / float64(len(x.tries))
 			loss = loss.plus(t.loss, weight)
 			slope = slope.plus(t.slope, weight)
 		}
@@ -296,31 +317,37 @@ func (l *Lab) costOf(a Assumption, c *calm, samples []*sample) Cost {
 		}
 		cost.Loss = cost.Loss.plus(loss, 1)
 		cost.Tries += len(x.tries)
-		chances = append(chances, l.chanceIn(x.stratum, x.tries, c).times(float64(x.machines)/float64(l.Lock.Machines)))
+		chances = append(chances, l.chanceIn(x, c).times(x.share))
 	}
 	cost.TwoHolders = new(sum(chances))
 	return cost
 }
 
-// chanceIn returns the chance that a fault strikes in a stratum, and causes two holders. If no try has shown that,
-// the bound rests on the exposed moments. A failover comes later than its fault, so then each of those counts in full.
-func (l *Lab) chanceIn(stratum int, tries []*try, c *calm) Estimate {
-	broken := 0
-	for _, t := range tries {
+// chanceIn returns the chance that a fault strikes in the stratum of a sample, and causes two holders. If no try has
+// shown that, the bound rests on what two holders need: an exposed moment, or a reply that leaves less of the lease
+// than a job takes. A failover comes later than its fault, so with Sentinel each exposed moment counts in full.
+func (l *Lab) chanceIn(x *sample, c *calm) Estimate {
+	broken, isClose := 0, false
+	for _, t := range x.tries {
+		isClose = isClose || t.isClose
 		if t.hasBroke {
 			broken++
 		}
 	}
-	weight, rate := Estimate{Mean: c.share(stratum)}, stats.NewRate(broken, len(tries))
-	weight.Low, weight.High = weight.Mean, weight.Mean
-	switch {
-	case stratum == exposed:
+	share := c.share(x.stratum)
+	weight, rate := Estimate{share, share, share}, stats.NewRate(broken, len(x.tries))
+	if x.stratum == exposed {
 		weight = c.exposure()
-	case broken == 0:
+	}
+	switch {
+	case broken > 0:
+	case x.stratum == exposed && l.Lock.System.Sentinels > 0:
+		rate.High = 1
+	case x.stratum == exposed:
+	case isClose:
+		rate.High = min(rate.High, 2*l.work().Seconds()/l.ttl().Seconds())
+	default:
 		return Estimate{}
 	}
-	if broken == 0 && l.Lock.System.Sentinels > 0 {
-		rate.High = 1
-	}
-	return Estimate{weight.Mean * float64(broken) / float64(max(1, len(tries))), weight.Low * rate.Low, weight.High * rate.High}
+	return Estimate{weight.Mean * float64(broken) / float64(max(1, len(x.tries))), weight.Low * rate.Low, weight.High * rate.High}
 }

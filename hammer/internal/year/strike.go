@@ -20,12 +20,10 @@ type spec = faults.Spec
 type strike struct {
 	lock       *column.Column
 	in         *scenario.Scenario
-	machine    int // from 0
+	machine    int    // from 0
+	worker     string // on the side of the machine in a split
 	at, length time.Duration
 }
-
-// splitWorker is on the side of the machine in a split.
-var splitWorker = scenario.HostName(0)
 
 // servers returns the Redis of the machine, and its Sentinel.
 func (s strike) servers() []string {
@@ -62,7 +60,7 @@ func (s strike) cut() []spec {
 }
 
 func (s strike) split() []spec {
-	return []spec{s.lasting(spec{Kind: "partition", How: "split", Hosts: []string{splitWorker}, Nodes: s.servers(), Optional: true})}
+	return []spec{s.lasting(spec{Kind: "partition", How: "split", Hosts: []string{s.worker}, Nodes: s.servers(), Optional: true})}
 }
 
 // jump gives a Sentinel a pause. That puts it into TILT, which is all that a jump of its clock would do.

@@ -104,9 +104,28 @@ func lockOf(r *facts.Run) *facts.Lock {
 	return r.Locks[0]
 }
 
+// mayOverrun reports whether a job can outlast its lease without a fault. A client keeps a margin.
+func (l *Lab) mayOverrun() bool { return l.work() > l.ttl()*9/10 && !l.Scenario.Lock.Watchdog }
+
+// hasTwoHolders also counts a holder that skips its write, because a fault has left it too little of its lease. Work
+// that no guard can protect would have run twice.
+func (l *Lab) hasTwoHolders(r *facts.Run) bool {
+	lock := lockOf(r)
+	var busyUntil time.Duration
+	for _, g := range lock.Grants {
+		if g.Got() < busyUntil && !l.mayOverrun() {
+			return true
+		}
+		if len(g.Releases) > 0 {
+			busyUntil = max(busyUntil, g.Releases[0].Call.T)
+		}
+	}
+	return !r.Admits(lock.Promises).Legal() || !r.Admits(r.Working(lock)).Legal()
+}
+
 func (l *Lab) meter(r *facts.Run) *outage.Meter {
 	const mostGap = 2 * time.Second
-	m := outage.New(r, lockOf(r), l.work() > l.ttl()*9/10) // a client keeps a margin
+	m := outage.New(r, lockOf(r), l.mayOverrun())
 	m.Least = max(m.Least, min(l.usualGap*5/4, mostGap))
 	return m
 }
@@ -116,6 +135,7 @@ type try struct {
 	fault   *Fault
 	length  time.Duration
 	machine int
+	worker  string // of a split
 	moment
 	outcome
 }
@@ -126,6 +146,8 @@ type outcome struct {
 	// slope is what each further second of the fault would add.
 	slope    Loss
 	hasBroke bool
+	// isClose is set if a late reply has used up most of a lease.
+	isClose bool
 }
 
 // longestWindow is the length of a fault beyond which we take any state for steady.
@@ -157,7 +179,7 @@ func (l *Lab) measure(t *try) error {
 
 // measureUntil ends a fault at the horizon, and extrapolates. goesOn is set if the work has not resumed by the end.
 func (l *Lab) measureUntil(t *try, horizon, recovery time.Duration) (goesOn bool, err error) {
-	s := strike{lock: l.Lock, in: l.Scenario, machine: t.machine, at: t.at, length: min(t.length, horizon)}
+	s := strike{lock: l.Lock, in: l.Scenario, machine: t.machine, worker: t.worker, at: t.at, length: min(t.length, horizon)}
 	if t.fault == Jump {
 		s.length = t.length
 	}
@@ -170,12 +192,12 @@ func (l *Lab) measureUntil(t *try, horizon, recovery time.Duration) (goesOn bool
 	if err := errors.Join(unproved(r, len(all))...); err != nil {
 		return false, err
 	}
-	lock := lockOf(r)
 	m := l.meter(r)
 	if t.fault == Split { // its own side decides whether that worker can work, and no lock can help it
-		m.Ignore(splitWorker)
+		m.Ignore(t.worker)
 	}
-	t.outcome = outcome{hasBroke: !r.Admits(lock.Promises).Legal() || !r.Admits(r.Working(lock)).Legal()}
+	isLate := func(g *facts.Grant) bool { return g.Ret().Validity < l.ttl()/2 }
+	t.outcome = outcome{hasBroke: l.hasTwoHolders(r), isClose: slices.ContainsFunc(lockOf(r).Grants, isLate)}
 	without, goesOn := m.Without(window, window)
 	t.loss.Without = without.Seconds()
 	for _, life := range livesOf(all) {
