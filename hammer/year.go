@@ -123,7 +123,7 @@ func (p *yearPlan) describeJobs(s tally.Settings) {
 	}
 	rate := min(p.Jobs, mostLoad/((least+most)/2).Seconds()) // odds needs a queue that ends
 	p.Odds = fmt.Sprintf("%s odds --ttl %s --work %s --rate %.3g/s --workers %d --pauses 1/day,%s",
-		program.Name(), duration.Flag(p.TTL), work, rate, s.Workers, duration.Flag(p.TTL*5/4))
+		program.Name(), duration.Flag(p.TTL), work, rate, s.Workers, duration.Flag((p.TTL * 5 / 4).Round(time.Second)))
 }
 
 // withoutRecipe returns a Redlock to which :hardened would give our recipe, unless a lock of the call has that.

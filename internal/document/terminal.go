@@ -97,7 +97,9 @@ func belongTogether(first, second Block) bool {
 	}
 	_, isDetails := first.(Details)
 	code, isCode := second.(Code)
-	return isDetails || isCode && code.Label == "" || isSmall(first) && isSmall(second)
+	_, isTable := first.(Table)
+	_, isLegend := second.(Paragraph)
+	return isDetails || isCode && code.Label == "" || (isSmall(first) || isTable && isLegend) && isSmall(second)
 }
 
 func length(text string) int { return utf8.RuneCountInString(text) }

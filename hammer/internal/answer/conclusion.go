@@ -85,6 +85,9 @@ func (t table) onLockAlone() string {
 		case len(common) > 0:
 			words = "With " + plural.List(broken, "and") + ", two workers had the lock after " + nouns(common) + "."
 		}
+		if s := t.r.Settings; s.LaggingTTL != s.TTL {
+			words = strings.Replace(words, plan.LaggingCrash.Noun, plan.LaggingCrash.Noun+" (tried with a lease of "+duration.Exact(s.LaggingTTL)+")", 1)
+		}
 		sentences = append(sentences, words)
 	}
 	for _, l := range t.sound() {

@@ -183,20 +183,20 @@ func (t table) choice() string {
 	if y == nil || len(y.Candidates()) == 0 {
 		return ""
 	}
-	take, among := "Take", ""
-	if t.advised() != nil {
-		take = "Then take"
+	guard, among := "", ""
+	if t.advised() == nil { // the rule holds only behind a guard
+		guard = "A paused holder defeats each lock, so guard the data: see docs/fencing.md."
 	}
 	if len(y.Candidates()) < len(y.Columns) {
 		among = " That leaves out " + plural.List(leftOut(y), "and") + "."
 	}
 	if y.Take == "" {
 		best := slices.MinFunc(y.Candidates(), func(a, b year.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
-		return joined(fmt.Sprintf("No lock fits a budget of %s minutes without work a year. %s comes nearest, with %s.%s",
+		return joined(guard, fmt.Sprintf("No lock fits a budget of %s minutes without work a year. %s comes nearest, with %s.%s",
 			budgetOf(y), best.Name, amount(best.Without), among), nearest(y))
 	}
-	return joined(fmt.Sprintf("%s %s: its minutes without work, %s a year, fit a budget of %s.%s",
-		take, y.Take, amount(y.Find(y.Take).Without), budgetOf(y), among), recipeAdvice(y), nearest(y))
+	return joined(guard, fmt.Sprintf("Then take %s: its minutes without work, %s a year, fit a budget of %s.%s",
+		y.Take, amount(y.Find(y.Take).Without), budgetOf(y), among), recipeAdvice(y), nearest(y))
 }
 
 func leftOut(y *year.Year) (names []string) {

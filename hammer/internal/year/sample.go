@@ -121,7 +121,7 @@ type Each func(n int, do func(i int) error) error
 
 // effort is the simulated time of all workers together that one measurement may take. It bounds the processor time,
 // and unlike a timeout, it leaves the result the same on each machine.
-const effort = 2000 * time.Second
+const effort = 1400 * time.Second
 
 // affordable returns how many runs of some length fit into some efforts, within limits.
 func (l *Lab) affordable(efforts int, length time.Duration, least, most int) int {
@@ -132,7 +132,7 @@ func (l *Lab) affordable(efforts int, length time.Duration, least, most int) int
 // watchCalm runs the workers without faults. Each run is short, because each try repeats its beginning.
 func (l *Lab) watchCalm(each Each) (*calm, error) {
 	seen := outage.Period{From: l.warmUp(), To: l.warmUp() + max(4*l.pace(), 2*time.Second)}
-	runs := make([]*facts.Run, l.affordable(16, seen.To, 16, 120))
+	runs := make([]*facts.Run, l.affordable(20, seen.To, 16, 120))
 	seed := func(i int) int64 { return l.Seed<<10 + int64(i) }
 	err := each(len(runs), func(i int) (err error) {
 		runs[i], err = l.play(seed(i), nil, seen.To, false)
@@ -193,7 +193,7 @@ func (x *sample) draw(c *calm, n int, offset float64) (added []*try) {
 
 // samplesOf plans the first tries of a fault. The master has samples of its own.
 func (l *Lab) samplesOf(a Assumption, c *calm) (all []*sample) {
-	const leastTries, mostTries, longFactor = 8, 48, 16
+	const leastTries, mostTries, longFactor = 6, 40, 8
 	add := func(x sample, tries int) {
 		x.draw(c, min(tries, x.machines*len(c.strata[x.stratum].starts)), 0.5)
 		all = append(all, &x)
@@ -240,7 +240,7 @@ func (l *Lab) times(a Assumption) int {
 
 // refine triples each sample whose standard error matters for the year, such as one that met a rare and long outage.
 func (l *Lab) refine(all []*sample, c *calm, offset float64) (added []*try) {
-	const leastError, leastShare = 6.0, 0.04 // seconds in a year, and of all of them
+	const leastError, leastShare = 9.0, 0.06 // seconds in a year, and of all of them
 	const fewBroken = 12                     // tries, which give a wide interval for two holders
 	var total float64
 	errorOf := map[*sample]float64{}
