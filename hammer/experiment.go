@@ -23,7 +23,7 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 	if err := c.fitToWorld(batch); err != nil {
 		return false, err
 	}
-	meter := startMeter(c.result, c.expectedTime(batch), progress, columns)
+	meter := startMeter(ctx.Done(), c.result, c.expectedTime(batch), progress, columns)
 	defer meter.stop()
 
 	if err := c.learnLocks(ctx, batch, meter); err != nil {

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"lockchaos/hammer/internal/tally"
-	"lockchaos/internal/concurrent"
 	"lockchaos/results"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -15,30 +15,35 @@ import (
 
 // This file saves a failure file for each bug and each cause that random faults have shown.
 
-// saveCauses shrinks only bugs, and only in deterministic simulation. Each other file has its whole round.
+// saveFailure is the field SaveFailure of Options.
+type saveFailure = func(run, name string, about results.Incident) (file string, err error)
+
+// saveCauses shrinks only bugs, and only in deterministic simulation. A shard leaves that to the merge. Each other file
+// has its whole round. saveCauses needs only the result of the call.
 func (c *Call) saveCauses(ctx context.Context, batch runner.Batch) error {
 	type cause struct {
-		lock *lock
+		lock string // as in the name of a scenario
 		*tally.Evidence
 	}
 	var all, bugs []cause
-	for _, l := range c.locks {
-		counted := &tally.Lock{Rows: l.rows}
-		l.rows[0].Evidence = counted.FirstEvidence()
-		for _, e := range l.rows[0].Evidence {
-			all = append(all, cause{l, e})
-			isBug := slices.ContainsFunc(counted.Mistakes(), func(m tally.Mistake) bool { return m.Name == e.Kind })
-			if isBug && batch.Around != nil {
-				bugs = append(bugs, cause{l, e})
+	shrinks := c.result.World == scenario.Simulation && c.result.Shard == nil
+	for _, l := range c.result.Locks() {
+		l.Rows[0].Evidence = l.FirstEvidence()
+		for _, e := range l.Rows[0].Evidence {
+			folder, _, _ := strings.Cut(e.Run, "/")
+			x := cause{scenario.Word(strings.TrimSuffix(folder, ".hammer")), e}
+			all = append(all, x)
+			if shrinks && slices.ContainsFunc(l.Mistakes(), func(m tally.Mistake) bool { return m.Name == e.Kind }) {
+				bugs = append(bugs, x)
 			}
 		}
 	}
-	err := onAllProcessors(ctx, bugs, func(x cause) error { return shrink(ctx, batch, x.lock, x.Evidence) })
+	err := onAllProcessors(ctx, batch.Jobs, bugs, func(x cause) error { return shrink(ctx, batch, x.lock, x.Evidence) })
 	if c.saveFailure == nil {
 		return err
 	}
-	_ = concurrent.Each(all, func(x cause) error { // the answer has each error
-		name := filepath.Join(batch.Dir, scenario.Word(x.lock.Name)+"-"+x.Kind)
+	_ = onAllProcessors(context.WithoutCancel(ctx), batch.Jobs, all, func(x cause) error { // the answer has each error
+		name := filepath.Join(batch.Dir, x.lock+"-"+scenario.Word(x.Kind))
 		about := results.Incident{Kind: x.Kind, Story: x.Story, From: x.From, To: x.To}
 		if file, err := c.saveFailure(filepath.Join(batch.Dir, x.Run), name, about); err != nil {
 			x.Unsaved = err.Error()
@@ -51,7 +56,7 @@ func (c *Call) saveCauses(ctx context.Context, batch runner.Batch) error {
 }
 
 // shrink replaces the evidence of a bug by the smallest run that it finds. It has a smaller budget than chaos shrink.
-func shrink(ctx context.Context, batch runner.Batch, l *lock, e *tally.Evidence) error {
+func shrink(ctx context.Context, batch runner.Batch, lock string, e *tally.Evidence) error {
 	m, whole, err := results.Repeatable(filepath.Join(batch.Dir, e.Run))
 	if err != nil {
 		return err
@@ -65,8 +70,8 @@ func shrink(ctx context.Context, batch runner.Batch, l *lock, e *tally.Evidence)
 	if err != nil || found.Scenario == nil {
 		return err
 	}
-	found.Scenario.Name = l.Name + "/" + e.Kind
-	j := &job{lock: l}
+	found.Scenario.Name = lock + "/" + e.Kind
+	j := new(job)
 	j.assign(found.Scenario, 1)
 	batch.Seed = found.Seed
 	if err := errors.Join(j.repeatOnDisk(context.WithoutCancel(ctx), batch), j.count()); err != nil {

@@ -23,6 +23,7 @@ import (
 	"lockchaos/internal/versions"
 	"lockchaos/results"
 	"lockchaos/runner"
+	"lockchaos/scenario"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -53,7 +54,7 @@ type Call struct {
 	samples  []sample
 	year     *yearPlan // nil if the call has none
 
-	saveFailure func(run, name string, about results.Incident) (string, error) // see Options
+	saveFailure saveFailure
 	// namesFaults is set if the user has chosen the kinds of fault.
 	namesFaults bool
 	// isOneCycle is set if the call has one shared round, however long. It keeps all its runs.
@@ -193,6 +194,9 @@ func (c *Call) Batch() (batch runner.Batch, needed []string) {
 	batch.Jobs = min(fit, len(c.result.Rows))
 	if c.staging != nil { // all runs must see the user's failover
 		batch.Jobs = len(c.result.Rows)
+	}
+	if c.result.World == scenario.Simulation {
+		batch.Jobs = c.processors()
 	}
 	return batch, needed
 }

@@ -100,7 +100,9 @@ func runAndCheck(ctx context.Context, batch runner.Batch, jobs []*job) error {
 		batch.Scenarios = append(batch.Scenarios, j.scenario)
 	}
 	running, isSimulated := ctx, batch.Around != nil
-	if !isSimulated {
+	if isSimulated {
+		r.Jobs = 1 // a staged round has a long history
+	} else {
 		var stop func()
 		running, stop = windingDown(ctx)
 		defer stop()

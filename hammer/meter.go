@@ -41,7 +41,7 @@ type meter struct {
 	invites bool          // see invite
 }
 
-func startMeter(r *tally.Result, expected time.Duration, to io.Writer, columns int) *meter {
+func startMeter(interrupt <-chan struct{}, r *tally.Result, expected time.Duration, to io.Writer, columns int) *meter {
 	m := &meter{to: cmp.Or(to, io.Discard), columns: columns, expected: expected, began: time.Now(), shown: time.Now(), end: make(chan struct{})}
 	m.follow(r, "", nil)
 	if columns == 0 && expected > 0 {
@@ -58,6 +58,10 @@ func startMeter(r *tally.Result, expected time.Duration, to io.Writer, columns i
 				m.invite()
 				m.draw()
 				m.log()
+			case <-interrupt:
+				interrupt = nil
+				m.replace("")
+				fmt.Fprintln(m.to, "Stopping, and saving the result so far.")
 			case <-m.end:
 				return
 			}

@@ -5,15 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 	"slices"
+	"sync"
 	"time"
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
 	"lockchaos/internal/column"
-	"lockchaos/internal/concurrent"
 	"lockchaos/internal/input"
 	"lockchaos/internal/standstill"
 	"lockchaos/internal/vclock"
@@ -110,59 +109,92 @@ func (c *Call) randomJobs(number int) []*job {
 
 // playRandom runs the rounds of random faults. On real servers, it starts no round that would end after --for.
 func (c *Call) playRandom(ctx context.Context, batch runner.Batch, meter *meter) error {
+	if err := c.beginShard(batch.Dir); err != nil {
+		return err
+	}
 	if batch.Around != nil {
 		return c.simulateRandom(ctx, batch, meter)
 	}
-	s, began := c.result.Settings, time.Now()
-	for done := 0; done < s.Rounds && ctx.Err() == nil; done++ {
-		if done > 0 && time.Since(began)*time.Duration(done+1)/time.Duration(done) > s.For {
+	began := time.Now()
+	before, rounds := c.result.Share()
+	for done := 0; done < rounds && ctx.Err() == nil; done++ {
+		if done > 0 && time.Since(began)*time.Duration(done+1)/time.Duration(done) > c.expectedTime(batch) {
 			break
 		}
-		if err := c.play(ctx, batch, c.randomJobs(done+1), meter); err != nil {
+		if err := c.play(ctx, batch, c.randomJobs(before+done+1), meter); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// simulateRandom plays several rounds at once, in memory. It repeats only the runs that the answer needs on disk.
+// simulateRandom plays a round on each processor, in memory. It repeats only the runs that the answer needs on disk.
 func (c *Call) simulateRandom(ctx context.Context, batch runner.Batch, meter *meter) error {
-	const roundsAtOnce = 16
-	for all := c.result.Settings.Rounds; c.played < all; {
-		var jobs []*job
-		last := min(c.played+roundsAtOnce, all)
-		for number := c.played + 1; number <= last; number++ {
-			jobs = append(jobs, c.randomJobs(number)...)
-		}
-		broken := onAllProcessors(ctx, jobs, func(j *job) error {
+	before, rounds := c.result.Share()
+	sum := &orderedSum{call: c, meter: meter, early: map[int][]*job{}}
+	return eachNumber(ctx, batch.Jobs, rounds, func(i int) error {
+		number := before + 1 + i
+		jobs := c.randomJobs(number)
+		for _, j := range jobs {
+			if ctx.Err() != nil { // a part of a round would favour the first locks
+				return nil
+			}
 			if err := c.assignQuickly(j); err != nil {
 				return err
 			}
-			return j.simulate(batch)
-		})
-		// The rounds that Ctrl-C or an error has cut would favour the first locks.
-		if i := slices.IndexFunc(jobs, func(j *job) bool { return j.counts == nil }); i >= 0 {
-			last = jobs[i].round.number - 1
-			jobs = slices.DeleteFunc(jobs, func(j *job) bool { return j.round.number > last })
+			if err := j.simulate(batch); err != nil {
+				return err
+			}
 		}
-		c.played, c.result.Rounds = last, last
-		if err := errors.Join(broken, c.keepSimulated(context.WithoutCancel(ctx), batch, jobs), c.saveCounts(batch.Dir)); err != nil || ctx.Err() != nil {
-			return err
+		var err error
+		kept := sum.add(number, jobs)
+		for _, j := range kept {
+			err = errors.Join(err, j.repeatOnDisk(context.WithoutCancel(ctx), batch))
 		}
-		meter.follow(c.result, "", nil)
-	}
-	return nil
+		return errors.Join(err, sum.save(batch.Dir, len(kept)))
+	})
 }
 
-// keepSimulated adds the counts to the rows, and saves the runs to which a row then refers.
-func (c *Call) keepSimulated(ctx context.Context, batch runner.Batch, jobs []*job) error {
-	var kept []*job
-	for _, j := range jobs {
-		if j.row.Add(j.counts) {
-			kept = append(kept, j)
+// orderedSum adds rounds to the rows in the order of their numbers, so that the result does not depend on the machine.
+type orderedSum struct {
+	call  *Call
+	meter *meter
+
+	mu      sync.Mutex
+	early   map[int][]*job // the rounds that have ended before an earlier one
+	unsaved int            // the runs to which a row refers, and that are not on disk yet
+	saved   time.Time
+}
+
+// add takes a round that has ended. It returns the jobs to which a row now refers.
+func (s *orderedSum) add(number int, jobs []*job) (kept []*job) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c := s.call
+	for s.early[number] = jobs; s.early[c.played+1] != nil; delete(s.early, c.played) {
+		c.played++
+		c.result.Rounds++
+		for _, j := range s.early[c.played] {
+			if j.row.Add(j.counts) {
+				kept = append(kept, j)
+			}
 		}
 	}
-	return onAllProcessors(ctx, kept, func(j *job) error { return j.repeatOnDisk(ctx, batch) })
+	s.unsaved += len(kept)
+	s.meter.follow(c.result, "", nil)
+	return kept
+}
+
+// save notes that some runs are on disk. It saves the counts every few seconds, if all their runs are.
+func (s *orderedSum) save(dir string, runs int) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.unsaved -= runs
+	if s.unsaved > 0 || s.call.result.Rounds == 0 || time.Since(s.saved) < 3*time.Second {
+		return nil
+	}
+	s.saved = time.Now()
+	return s.call.saveCounts(dir)
 }
 
 // assignQuickly leaves the faults out of the scenario's file. To write and read them takes a third as long as their run.
@@ -202,28 +234,4 @@ func (j *job) simulate(batch runner.Batch) error {
 		j.counts = &tally.Counts{Error: &tally.Problem{Words: err.Error(), Run: j.path()}}
 	}
 	return nil
-}
-
-// onAllProcessors begins with the first items, and begins no further one after an error, or after the end of ctx.
-func onAllProcessors[T any](ctx context.Context, items []T, do func(T) error) error {
-	const mostProcessors = 4 // each keeps a history in memory
-	next := make(chan T, len(items))
-	for _, item := range items {
-		next <- item
-	}
-	close(next)
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	return concurrent.Each(make([]struct{}, min(runtime.GOMAXPROCS(0), mostProcessors)), func(struct{}) error {
-		for item := range next {
-			if ctx.Err() != nil {
-				break
-			}
-			if err := do(item); err != nil {
-				stop()
-				return err
-			}
-		}
-		return nil
-	})
 }

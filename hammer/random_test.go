@@ -3,7 +3,6 @@ package hammer
 import (
 	"context"
 	"encoding/json"
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -107,22 +106,50 @@ func TestAnInterruptKeepsWholeRandomRounds(t *testing.T) {
 	}
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	var runs atomic.Int64
 	batch, _ := c.Batch()
 	batch.Dir, batch.Around = t.TempDir(), func(run func()) { vtime.Bubble(t, run) }
+	batch.Jobs = 1
 	batch.World = runner.WorldOf(func(ctx context.Context, spec cluster.Spec) (runner.Cluster, error) {
-		if runs.Add(1) == 13 {
+		if spec.Name == "single/hammer guard none trial 7" {
 			interrupt()
 		}
 		return runner.Simulated.Up(ctx, spec)
 	})
-	done, err := c.Run(ctx, batch, io.Discard, 0)
+	var progress strings.Builder
+	done, err := c.Run(ctx, batch, &progress, 0)
+	if !strings.Contains(progress.String(), "Stopping") {
+		t.Errorf("the interrupt got the answer %q", &progress)
+	}
 	rows := c.result.Rows
-	if !done || err == nil || c.result.Rounds < 5 || c.result.Rounds > 8 || rows[0].Runs != c.result.Rounds || rows[1].Runs != c.result.Rounds {
+	if !done || err == nil || c.result.Rounds != 6 || rows[0].Runs != c.result.Rounds || rows[1].Runs != c.result.Rounds {
 		t.Errorf("%v, %v after %d rounds:\n%s", done, err, c.result.Rounds, said(t, c))
 	}
 	expect(t, c, results.ExitInconclusive, "did not finish")
 	checkEvidence(t, c, batch.Dir)
+}
+
+func TestNoRoundWaitsForASlowOne(t *testing.T) {
+	t.Parallel()
+	o := randomOptions(5*time.Minute, "single")
+	alone, _ := simulated(t, o, nil)
+	var begun atomic.Int64
+	nearTheEnd := make(chan struct{})
+	c, _ := call(t, o, func(b *runner.Batch) {
+		b.World, b.Jobs = runner.Simulated, 3
+		b.Around = func(run func()) {
+			switch begun.Add(1) {
+			case 1:
+				<-nearTheEnd
+			case 19:
+				close(nearTheEnd)
+			}
+			vtime.Bubble(t, run)
+		}
+	})
+	got, _ := json.Marshal(c.result.Rows)
+	if want, _ := json.Marshal(alone.result.Rows); string(got) != string(want) {
+		t.Errorf("three processors count\n%s\nand one\n%s", got, want)
+	}
 }
 
 func TestRandomFaultsFindWhatNobodyStaged(t *testing.T) {

@@ -149,7 +149,8 @@ func (c *Call) expectedTime(batch runner.Batch) (sum time.Duration) {
 		return 0
 	}
 	if c.isRandom() {
-		return c.result.Settings.For
+		_, rounds := c.result.Share()
+		return c.result.Settings.For / time.Duration(c.result.Settings.Rounds) * time.Duration(rounds)
 	}
 	for r := range c.rounds {
 		if c.isOver(r, sum) {

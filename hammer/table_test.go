@@ -111,7 +111,7 @@ func TestAHoldThatEndsTooSoonIsNoEvidence(t *testing.T) {
 	batch, _ := c.Batch()
 	batch.Dir, batch.World = t.TempDir(), runner.Simulated
 	batch.Jobs, batch.Around = 1, func(run func()) { vtime.Bubble(t, run) }
-	meter := startMeter(c.result, 0, io.Discard, 0)
+	meter := startMeter(nil, c.result, 0, io.Discard, 0)
 	defer meter.stop()
 	if err := c.play(t.Context(), batch, c.jobsOf(round{faults: []plan.Fault{early, early.Watched()}}), meter); err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -32,6 +33,7 @@ type yearPlan struct {
 	year.Year
 	servers    column.Settings
 	bubble     func(func())
+	processors int
 	downAfters []time.Duration // of the measured locks with Sentinels
 }
 
@@ -90,6 +92,7 @@ func (c *Call) measureYear(ctx context.Context, batch runner.Batch) {
 	if batch.Around != nil {
 		p.bubble = batch.Around
 	}
+	p.processors = min(batch.Jobs, runtime.GOMAXPROCS(0))
 	for _, l := range c.locks {
 		col := c.yearOf(ctx, l, l.Text)
 		col.IsSuspect = !c.result.IsSound(c.result.Lock(col.Name))
@@ -153,7 +156,7 @@ func (c *Call) yearOf(ctx context.Context, l *lock, text string) year.Column {
 	p.HasOtherTimeouts = p.HasOtherTimeouts || flags != ""
 	switch {
 	case lab.Scenario.RunsOn(scenario.Simulation):
-		each := func(n int, do func(int) error) error { return eachNumber(ctx, n, do) }
+		each := func(n int, do func(int) error) error { return cmp.Or(eachNumber(ctx, p.processors, n, do), ctx.Err()) }
 		if err := lab.Measure(&col, p.Assumed, each); err != nil {
 			col.Unmeasured = "its simulation failed: " + err.Error()
 		}
@@ -179,14 +182,6 @@ func (c *Call) flagsFor(l *lock, wanted *column.Column) (flags string) {
 		flags += " --down-after " + duration.Flag(c.year.servers.DownAfter)
 	}
 	return flags
-}
-
-func eachNumber(ctx context.Context, n int, do func(int) error) error {
-	numbers := make([]int, n)
-	for i := range numbers {
-		numbers[i] = i
-	}
-	return cmp.Or(onAllProcessors(ctx, numbers, do), ctx.Err())
 }
 
 // labOf gives a lock the timers of Redis, and workers that neither collide on purpose nor have a fence.

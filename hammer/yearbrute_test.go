@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -150,7 +151,7 @@ func (s bruteSetting) check(t *testing.T) (fewestBroken float64) {
 			const tries = 30
 			var without [tries]float64
 			var broke [tries]bool
-			err := eachNumber(t.Context(), tries, func(i int) error {
+			err := eachNumber(t.Context(), runtime.GOMAXPROCS(0), tries, func(i int) error {
 				sc, from, err := s.scenario(l, a, i)
 				if err != nil {
 					return err

@@ -28,6 +28,7 @@ var builds = []struct {
 	{"overlays/nightly", "storage"},
 	{"overlays/sim-sweep", "storage-shared"},
 	{"overlays/sim-suite", "storage-shared"},
+	{"overlays/sim-hammer", "storage-shared"},
 	{"overlays/merge", "storage-shared"},
 	{"overlays/serve", "storage"},
 }

@@ -56,8 +56,8 @@ func flagsIn(line []string) []string {
 	return all
 }
 
-// TestCommands checks the commands and flags in the manifests against the help of the program.
-func TestCommands(t *testing.T) {
+func program(t *testing.T) string {
+	t.Helper()
 	chaos := os.Getenv("LOCKCHAOS_TEST_PROGRAM") // scripts/test-tier.sh has built it
 	if chaos == "" {
 		chaos = filepath.Join(t.TempDir(), "chaos")
@@ -65,6 +65,12 @@ func TestCommands(t *testing.T) {
 			t.Fatalf("%v\n%s", err, out)
 		}
 	}
+	return chaos
+}
+
+// TestCommands checks the commands and flags in the manifests against the help of the program.
+func TestCommands(t *testing.T) {
+	chaos := program(t)
 	help := map[string]string{}
 	all := usedFlags(t)
 	for _, must := range []string{"node --listen", "node --check", "run --shard", "run --on", "merge", "serve --addr"} {

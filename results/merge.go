@@ -235,6 +235,16 @@ func canaryRank(a *Assessment) int {
 	return 0
 }
 
+// CopyRun copies a run of the shard to the same path in another batch. The error is a *FileError or an error of the
+// file system.
+func (s FoundShard) CopyRun(run, batch string) error {
+	from := filepath.Join(s.Dir, run)
+	if !filepath.IsLocal(run) || Regular(filepath.Join(from, ManifestFile)) != nil {
+		return &FileError{s.Dir, fmt.Errorf("the shard lacks its run %q", run)}
+	}
+	return copyDir(from, filepath.Join(batch, run))
+}
+
 // copyDir copies the directory of a run. It does not create hard links, because then an edit of one
 // file would also change the other.
 func copyDir(from, to string) error {

@@ -74,6 +74,8 @@ type Plan struct {
 	LeftOut   []string       `json:"left_out,omitempty"` // scenarios that this world does not support
 	Runs      []PlannedRun   `json:"runs"`               // the runs of all shards; for a sweep, the runs of one seed
 	Machine   Machine        `json:"machine"`
+	// Settings describe a hammer, which has neither Scenarios nor Runs.
+	Settings []string `json:"settings,omitempty"`
 }
 
 // The name and version of the format of a plan.
@@ -138,7 +140,7 @@ func OpenPlan(dir string) (*Plan, error) {
 		return nil, wrong("version %d, this program reads up to %d", p.Version, PlanVersion)
 	case s.Index < 0 || s.Index >= s.Of || s.Of > MostShards:
 		return nil, wrong("shard %s: expected I/N with I from 0 to N-1, N at most %d", s, MostShards)
-	case len(p.Runs) == 0:
+	case len(p.Runs)+len(p.Settings) == 0:
 		return nil, wrong("no runs are planned")
 	case p.Seeds != nil && p.Seeds.Last < p.Seeds.First:
 		return nil, wrong("seeds %s: the first seed is larger than the last", p.Seeds)
@@ -176,6 +178,9 @@ func (p *Plan) FirstDifference(other *Plan, mixedCommits bool) (what, here, ther
 	if here, there := p.Machine.Build(), other.Machine.Build(); here != there && !mixedCommits {
 		return "commit", here, there
 	}
+	if i, differ := firstDifference(p.Settings, other.Settings); differ {
+		return "a setting", settingAt(p.Settings, i), settingAt(other.Settings, i)
+	}
 	if i, differ := firstDifference(p.Scenarios, other.Scenarios); differ {
 		return fmt.Sprintf("scenario %d", i+1), scenarioAt(p.Scenarios, i), scenarioAt(other.Scenarios, i)
 	}
@@ -211,6 +216,13 @@ func firstDifference[T comparable](a, b []T) (int, bool) {
 		}
 	}
 	return n, len(a) != len(b)
+}
+
+func settingAt(all []string, i int) string {
+	if i >= len(all) {
+		return "none"
+	}
+	return strconv.Quote(all[i])
 }
 
 func scenarioAt(all []PlanScenario, i int) string {

@@ -46,7 +46,7 @@ func FindShards(paths []string) ([]FoundShard, error) {
 			return nil, &FileError{path, err}
 		}
 		if len(dirs) == 0 {
-			return nil, &FileError{path, fmt.Errorf("this directory has no shard (no %s): create shards with --shard of chaos run or explore. To spread comparisons, list them in a suite", ShardFile)}
+			return nil, &FileError{path, fmt.Errorf("this directory has no shard (no %s): create shards with --shard of chaos run, explore or hammer. To spread comparisons, list them in a suite", ShardFile)}
 		}
 		for _, dir := range dirs {
 			abs, err := filepath.Abs(dir)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -134,7 +136,8 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
 	f.remote.add(flags)
 	f.ownRedis.add(flags)
-	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: up to five for each processor)")
+	flags.IntVar(&f.jobs, "jobs", 0, "the most runs at once (default: up to five for each processor; with random faults in the simulation, one for each processor that has memory)")
+	flags.StringVar(&f.shard, "shard", "", "with random faults, run only one part of the rounds, such as 0/4 for the first of four parts; chaos merge joins the results")
 	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, comment, html, markdown or json")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
 	call.AddInto(flags, &f.into)
@@ -146,7 +149,7 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 	if err := f.readStaging(); err != nil {
 		return nil, err
 	}
-	if err := f.check(); err != nil {
+	if err := cmp.Or(f.check(), f.readShard(f.flags.Changed)); err != nil {
 		return nil, err
 	}
 	if !slices.Contains(versusFormats, f.output) {
@@ -177,6 +180,9 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 	}
 	o.Command += fmt.Sprintf(" --seed %d", o.Seed)
 	c, err := hammer.Plan(o)
+	if err == nil && f.part != nil {
+		err = c.Split(*f.part)
+	}
 	if err == nil && f.staging != nil {
 		err = f.staging.consent(f.remote.own)
 	}
@@ -192,16 +198,23 @@ func (f hammerFlags) hammer(ctx context.Context, c *hammer.Call, out io.Writer) 
 	if !f.flags.Changed("locks") && f.lock == "" { // the user has asked for none of these locks by name
 		needed = nil
 	}
-	if f.jobsGiven {
+	if f.on == scenario.Simulation {
+		batch.Jobs = min(batch.Jobs, cmp.Or(f.jobs, batch.Jobs))
+		runtime.GOMAXPROCS(batch.Jobs) // a further thread would only pass goroutines around
+	} else if f.jobsGiven {
 		batch.Jobs = f.jobs
 	}
 	var leftOut strings.Builder
+	jobs := batch.Jobs
 	err := f.inWorld(ctx, batch, needed, &leftOut, func(batch runner.Batch) error {
 		r := call.Heading(c.Describe(), call.Of(results.KindHammer, f.flags))
 		if err := call.Begin(r, f.results, f.into); err != nil {
 			return err
 		}
 		batch.Dir = r.Dir
+		if batch.Around != nil { // unlike run, hammer simulates on several threads
+			batch.Jobs = jobs
+		}
 		return call.EndWithReports(ctx, r, f.show(ctx, c, batch, out))
 	})
 	for line := range strings.Lines(leftOut.String()) {

@@ -7,6 +7,7 @@ package standstill
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -24,7 +25,8 @@ type limits struct {
 	look time.Duration
 	// blockedLooks is the number of looks in a row at which no goroutine of the bubble could run.
 	blockedLooks int
-	// spinning is the processor time that the process may use between two beats of the clock.
+	// spinning is the processor time that the process may use between two beats of the clock, for each four
+	// processors. Other simulations use them at the same time.
 	spinning time.Duration
 }
 
@@ -92,7 +94,7 @@ func (l limits) judge(clock *heartbeat, s *stillness) string {
 	all := goroutinesOf(*clock.bubble.Load())
 	if g := find(all, goroutine.runs); g != nil {
 		s.blockedLooks = 0
-		if used := processorTime() - s.processor; used > l.spinning {
+		if used := processorTime() - s.processor; used > l.spinning*time.Duration(max(1, runtime.GOMAXPROCS(0)/4)) {
 			return fmt.Sprintf("after %s of processor time, a goroutine still runs in %s", used.Round(time.Second), g.function)
 		}
 		return ""

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"lockchaos/internal/cgroup"
 )
 
 // tick is the time between two measurements. A pause can be up to one tick longer than the measured
@@ -40,29 +42,10 @@ type Throttling struct {
 // Throttled reads the throttling of this process's control group, of version 1 or 2. It
 // returns false if the kernel does not report it. root is the root of the file system.
 func Throttled(root fs.FS) (Throttling, bool) {
-	groups, err := fs.ReadFile(root, "proc/self/cgroup")
-	if err != nil {
-		return Throttling{}, false
-	}
-	for _, line := range strings.Split(string(groups), "\n") {
-		parts := strings.SplitN(line, ":", 3) // a line has a number, controllers and a path
-		if len(parts) < 3 {
-			continue
-		}
-		base := "sys/fs/cgroup"
-		if parts[1] != "" { // cgroup version 1
-			if !strings.Contains(","+parts[1]+",", ",cpu,") {
-				continue
-			}
-			base += "/cpu"
-		}
-		// In a container, /proc may name the group by its path on the host. The files of the group
-		// are then at the root.
-		for _, dir := range []string{path.Join(base, parts[2]), base} {
-			if stat, err := fs.ReadFile(root, path.Join(dir, "cpu.stat")); err == nil {
-				if t, ok := parse(string(stat)); ok {
-					return t, true
-				}
+	for _, dir := range cgroup.Dirs(root, "cpu") {
+		if stat, err := fs.ReadFile(root, path.Join(dir, "cpu.stat")); err == nil {
+			if t, ok := parse(string(stat)); ok {
+				return t, true
 			}
 		}
 	}

@@ -108,7 +108,7 @@ func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
 func readPart(fsys fs.FS, dir string, planned *results.Result) *results.Result {
 	call, err := readCall(fsys, dir)
 	if err != nil {
-		r := &results.Result{Kind: planned.Kind, Name: planned.Name, Call: planned.Call}
+		r := &results.Result{Kind: planned.Kind, Name: planned.Name, Shard: planned.Shard, Call: planned.Call}
 		r.Lacks(unreadable(results.ResultFile, err))
 		return settled(r)
 	}

@@ -18,8 +18,8 @@ type Traits struct {
 	File string
 	// Repeatable is set if chaos run --failed may repeat the call.
 	Repeatable bool
-	// Whole is set if the result is one experiment, whose runs mean nothing alone. Shards do not split it, and
-	// JUnit lists its checks, not its runs.
+	// Whole is set if the result is one experiment, whose runs mean nothing alone. JUnit lists its checks, not its
+	// runs. Shards do not split it, unless it has rounds of random faults.
 	Whole bool
 	// Answer loads the answer that the command has printed. It is nil for a kind without one. It returns nil for
 	// a result with a gap that this answer would hide.

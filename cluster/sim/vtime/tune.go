@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"sync"
+
+	"lockchaos/internal/cgroup"
 )
 
 // Tune prepares the Go runtime of this process for simulations. It changes only their speed. Main
@@ -14,6 +16,9 @@ func Tune() { tune() }
 var tune = sync.OnceFunc(func() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(400) // fewer garbage collections make runs a sixth faster
+	}
+	if os.Getenv("GOMEMLIMIT") == "" { // near the limit of a container, garbage must go sooner
+		debug.SetMemoryLimit(cgroup.Memory(os.DirFS("/")) / 4 * 3)
 	}
 	sleepDeep()
 })

@@ -25,11 +25,15 @@ func randomTime(r *tally.Result) string {
 	if x := tally.StatisticsOf(r.Rows...); x.Drawn > 0 {
 		words += fmt.Sprintf(" Each machine fails about every %.0f s.", max(1, x.MachineTime.Seconds()/float64(x.Drawn)))
 	}
+	if r.Shard != nil {
+		words += fmt.Sprintf(" This is only shard %s: chaos merge gives the answer of all shards.", r.Shard)
+	}
 	return words
 }
 
 func roundsDone(r *tally.Result) string {
-	return fmt.Sprintf("%d of %s done", r.Rounds, plural.Count(r.Settings.Rounds, "round"))
+	_, rounds := r.Share()
+	return fmt.Sprintf("%d of %s done", r.Rounds, plural.Count(rounds, "round"))
 }
 
 // causes has a line for each cause that any lock had.

@@ -38,7 +38,7 @@ func (row *Row) Failure() (*Problem, int) {
 // Describe returns the call in the shape of all results. It has a check for each row and each mistake, and a rate for
 // each lock and kind of fault.
 func (r *Result) Describe() *results.Result {
-	d := &results.Result{Kind: results.KindHammer, World: r.World, Started: r.Started, Complete: true, Page: Page, Cells: r.settings()}
+	d := &results.Result{Kind: results.KindHammer, World: r.World, Shard: r.Shard, Started: r.Started, Complete: true, Page: Page, Cells: r.settings()}
 	for _, row := range r.Rows {
 		check, code := r.checkOf(row)
 		d.Checks = append(d.Checks, check)

@@ -3,6 +3,7 @@ package tally
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -53,8 +54,8 @@ func (c *analyser) countRandom(n *Counts) {
 		n.addTries(Tries{Try: n.LastTry.Try, N: 1, Run: c.Dir})
 	}
 	if len(c.lock.Grants) > 0 {
-		x.Idle = c.measureIdle(n)
-		x.IdleSquares = x.Idle * x.Idle
+		x.Idle = summable(c.measureIdle(n))
+		x.IdleSquares = summable(x.Idle * x.Idle)
 	}
 	if wasBusy := c.stalled(0, c.workEnd()) > c.workEnd()/10; wasBusy || c.CutShort {
 		return
@@ -69,6 +70,9 @@ func (c *analyser) countRandom(n *Counts) {
 		x.With[longOutage] = 1
 	}
 }
+
+// summable rounds a share to 30 binary digits. Sums of such shares are exact, so shards add up to the sum of one call.
+func summable(share float64) float64 { return math.Round(share*(1<<30)) / (1 << 30) }
 
 // measureIdle returns the share of the run that outages took, and notes the longest.
 func (c *analyser) measureIdle(n *Counts) float64 {

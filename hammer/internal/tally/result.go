@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -58,6 +59,11 @@ type Result struct {
 	Rows       []*Row `json:"rows"`
 	// Year is nil unless the call had staged faults of servers, and has finished.
 	Year *year.Year `json:"year,omitempty"`
+	// Shard is set if the call had only a share of its rounds. Histograms then has the waits of each row.
+	Shard      *results.Shard `json:"shard,omitempty"`
+	Histograms [][]histogram  `json:"histograms,omitempty"`
+	// Merged is set for a sum of shards.
+	Merged *results.Merged `json:"merged,omitempty"`
 }
 
 // Settings are the user's numbers.
@@ -315,7 +321,10 @@ func (r *Result) Copy() Result {
 	c := *r
 	c.Rows = nil
 	for _, row := range r.Rows {
-		c.Rows = append(c.Rows, new(*row))
+		own := *row
+		own.Faults, own.Broken, own.Incidents = maps.Clone(row.Faults), maps.Clone(row.Broken), maps.Clone(row.Incidents)
+		own.Outages, own.Tries = maps.Clone(row.Outages), slices.Clone(row.Tries)
+		c.Rows = append(c.Rows, &own)
 	}
 	return c
 }

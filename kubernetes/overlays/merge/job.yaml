@@ -1,4 +1,4 @@
-# Joins the shards of the sweep into one result. Run it when all shards are done.
+# Joins the shards of the Job sim-sweep into one result. Run it when all shards are done.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,4 +1,4 @@
-# The Job of sim-sweep, with the scenarios, searches and comparisons of suite.yaml in place of seeds.
+# The Job of sim-sweep, with the tests of suite.yaml in place of seeds.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

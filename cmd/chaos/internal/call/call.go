@@ -85,5 +85,5 @@ func SameFolder(a, b string) bool {
 
 // Heading returns what is known of a planned result before its call begins.
 func Heading(planned *results.Result, call []string) *results.Result {
-	return &results.Result{Kind: planned.Kind, Subject: planned.Subject, World: planned.World, Call: call}
+	return &results.Result{Kind: planned.Kind, Subject: planned.Subject, World: planned.World, Shard: planned.Shard, Call: call}
 }

@@ -24,6 +24,12 @@ type Options struct {
 	Root         string
 	MixedCommits bool
 	Verbose      bool
+	// Simulate calls its argument in a process that has virtual time, and ends the program. SaveFailure is as in
+	// hammer.Options. Only the shards of a hammer need the two.
+	Simulate    func(func(bubble func(func())) (exitCode int))
+	SaveFailure func(run, name string, about results.Incident) (file string, err error)
+
+	bubble func(func()) // nil outside Simulate
 }
 
 func (f Options) Run(ctx context.Context, paths []string, out io.Writer) error {
@@ -34,8 +40,15 @@ func (f Options) Run(ctx context.Context, paths []string, out io.Writer) error {
 	switch {
 	case err != nil:
 		return exit.Usage(err)
+	case f.bubble == nil && slices.ContainsFunc(shards, hasSplitHammer):
+		f.Simulate(func(bubble func(func())) int {
+			f.bubble = bubble
+			return exit.Finish(f.Run(ctx, paths, out))
+		})
 	case len(shards) > 0 && shards[0].Parts != nil:
 		return f.night(ctx, shards, out)
+	case len(shards) > 0 && shards[0].Kind == results.KindHammer:
+		return f.hammer(ctx, shards, out)
 	case len(shards) > 0 && shards[0].Kind == results.KindExplore:
 		return f.search(ctx, shards, out)
 	}
@@ -67,8 +80,8 @@ func shardsIn(paths []string) (shards []*results.Result, err error) {
 			continue
 		}
 		shards = append(shards, r)
-		isSearch := func(s *results.Result) bool { return s.Kind == results.KindExplore }
-		if first := shards[0]; isSearch(first) != isSearch(r) || (first.Parts == nil) != (r.Parts == nil) {
+		hasRuns := func(s *results.Result) bool { return s.Kind == results.KindRun || s.Kind == results.KindSweep }
+		if first := shards[0]; first.Kind != r.Kind && !(hasRuns(first) && hasRuns(r)) || (first.Parts == nil) != (r.Parts == nil) {
 			return nil, fmt.Errorf("%s (%s) and %s (%s) are shards of different kinds: merge them separately", first.Dir, first.Title(), r.Dir, r.Title())
 		}
 	}

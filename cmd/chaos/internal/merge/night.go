@@ -35,7 +35,7 @@ func (f Options) night(ctx context.Context, shards []*results.Result, out io.Wri
 		return err
 	}
 	for _, p := range whole.Parts {
-		if err := f.part(p, piecesOf(p, shards)); err != nil {
+		if err := f.part(ctx, p, piecesOf(p, shards)); err != nil {
 			return errors.Join(err, os.RemoveAll(whole.Dir))
 		}
 	}
@@ -81,16 +81,19 @@ func piecesOf(p *results.Result, shards []*results.Result) (pieces []*results.Re
 var errNoPiece = errors.New("no shard has a result of it")
 
 // part merges the pieces of one part into its folder.
-func (f Options) part(p *results.Result, pieces []*results.Result) error {
-	join := map[results.Kind]func(*results.Result, []*results.Result) error{
-		results.KindRun: f.joinRuns, results.KindExplore: f.joinSearch,
-	}[p.Kind]
-	if kinds.Of(p.Kind).Whole {
-		join = copyBest
-	} else if join == nil {
+func (f Options) part(ctx context.Context, p *results.Result, pieces []*results.Result) (err error) {
+	switch {
+	case slices.ContainsFunc(pieces, hasSplitHammer):
+		err = f.joinHammer(ctx, p, pieces)
+	case kinds.Of(p.Kind).Whole:
+		err = copyBest(p, pieces)
+	case p.Kind == results.KindRun:
+		err = f.joinRuns(p, pieces)
+	case p.Kind == results.KindExplore:
+		err = f.joinSearch(p, pieces)
+	default:
 		return exit.Usage(fmt.Errorf("%s cannot be a part of a suite", p.Title()))
 	}
-	err := join(p, pieces)
 	if errors.Is(err, errNoPiece) {
 		_, err = kinds.End(p, results.ExitInconclusive, err.Error())
 	}
@@ -100,7 +103,8 @@ func (f Options) part(p *results.Result, pieces []*results.Result) error {
 	return nil
 }
 
-func (f Options) joinRuns(p *results.Result, pieces []*results.Result) error {
+// setOf returns the pieces that have saved their plan.
+func (f Options) setOf(pieces []*results.Result, state func(results.FoundShard) (results.State, error)) (*results.Set, error) {
 	var dirs []string
 	for _, piece := range pieces {
 		if _, err := results.OpenPlan(piece.Dir); !errors.Is(err, os.ErrNotExist) {
@@ -108,13 +112,17 @@ func (f Options) joinRuns(p *results.Result, pieces []*results.Result) error {
 		}
 	}
 	if dirs == nil {
-		return errNoPiece
+		return nil, errNoPiece
 	}
 	found, err := results.FindShards(dirs)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	set, err := results.Together(found, f.MixedCommits, results.RunsState)
+	return results.Together(found, f.MixedCommits, state)
+}
+
+func (f Options) joinRuns(p *results.Result, pieces []*results.Result) error {
+	set, err := f.setOf(pieces, results.RunsState)
 	if err != nil {
 		return err
 	}

@@ -31,12 +31,17 @@ type Night struct {
 }
 
 // Splits reports whether each shard does a piece of a part. Any other part goes whole to one shard.
-func Splits(p *results.Result) bool { return !kinds.Of(p.Kind).Whole }
+func Splits(p *results.Result) bool { return !kinds.Of(p.Kind).Whole || p.Shard != nil }
 
 // New takes the parts of this shard.
 func New(heading *results.Result, suite *scenario.Suite, all []Part) *Night {
 	n := &Night{Result: heading, Here: all, suite: suite}
 	if n.Shard != nil {
+		for _, p := range all {
+			if p.hammer != nil && p.hammer.Split(*n.Shard) == nil {
+				p.Shard = n.Shard
+			}
+		}
 		n.Here = results.ItemsOf(*n.Shard, all, func(p Part) bool { return Splits(p.Result) })
 	}
 	n.Parts = []*results.Result{}

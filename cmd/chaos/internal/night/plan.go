@@ -31,6 +31,8 @@ type Part struct {
 	*results.Result
 	at   string
 	From hostcmd.Origin // of its call
+
+	hammer *hammer.Call // nil for other kinds
 }
 
 // Plan plans the searches, comparisons and hammers of a suite. world is the value of --on, and remote has its flags.
@@ -67,10 +69,11 @@ func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, e
 		if h.Accept != "" {
 			h.Accept = suite.Beside(h.Accept)
 		}
-		heading, wrong := planHammer(h, cmp.Or(h.On, world), remote)
+		planned, heading, wrong := planHammer(h, cmp.Or(h.On, world), remote)
 		if err := add(fmt.Sprintf("hammers[%d]", i), heading, wrong); err != nil {
 			return nil, err
 		}
+		parts[len(parts)-1].hammer = planned
 	}
 	return parts, nil
 }
@@ -201,7 +204,7 @@ func planVersus(c scenario.Comparison, world string, remote []string) (*results.
 	return heading, nil
 }
 
-func planHammer(h scenario.HammerCall, world string, remote []string) (*results.Result, error) {
+func planHammer(h scenario.HammerCall, world string, remote []string) (*hammer.Call, *results.Result, error) {
 	o := hammer.Defaults()
 	o.World, o.Guards, o.CheckHost = world, h.Guard, checkCommand
 	o.Workload, o.Work = cmp.Or(h.Workload, o.Workload), cmp.Or(h.Work, o.Work)
@@ -239,11 +242,11 @@ func planHammer(h scenario.HammerCall, world string, remote []string) (*results.
 	}
 	plan, err := hammer.Plan(o)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	heading := call.Heading(plan.Describe(), args)
 	heading.Name = cmp.Or(h.Name, "locks")
-	return heading, nil
+	return plan, heading, nil
 }
 
 // arguments repeat a part as a command. They have a flag for each key that the suite has set.

@@ -1,0 +1,36 @@
+package cgroup
+
+import (
+	"math"
+	"testing"
+	"testing/fstest"
+)
+
+func TestMemory(t *testing.T) {
+	const machine = "MemTotal: 9000 kB\nMemAvailable:    8000 kB\n"
+	for name, c := range map[string]struct {
+		files map[string]string
+		want  int64
+	}{
+		"another system": {nil, math.MaxInt64},
+		"no limit": {map[string]string{
+			"proc/meminfo": machine, "proc/self/cgroup": "0::/\n", "sys/fs/cgroup/memory.max": "max\n",
+		}, 8000 * 1024},
+		"the limit of a pod": {map[string]string{
+			"proc/meminfo": machine, "proc/self/cgroup": "0::/pod/container\n",
+			"sys/fs/cgroup/pod/container/memory.max": "7000\n", "sys/fs/cgroup/pod/memory.max": "5000\n",
+		}, 5000},
+		"version 1, with the path on the host": {map[string]string{
+			"proc/meminfo": machine, "proc/self/cgroup": "5:cpu,cpuacct:/a\n4:memory:/docker/b\n",
+			"sys/fs/cgroup/memory/memory.limit_in_bytes": "6000\n", "sys/fs/cgroup/memory/a/memory.limit_in_bytes": "1\n",
+		}, 6000},
+	} {
+		root := fstest.MapFS{}
+		for file, text := range c.files {
+			root[file] = &fstest.MapFile{Data: []byte(text)}
+		}
+		if got := Memory(root); got != c.want {
+			t.Errorf("%s: %d bytes, expected %d", name, got, c.want)
+		}
+	}
+}
