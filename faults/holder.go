@@ -137,7 +137,7 @@ func (s *Schedule) healAtHolder(p Point) {
 	s.counts[p]++
 	n := s.counts[p]
 	s.mu.Unlock()
-	for _, f := range s.faults {
+	for _, f := range s.atPoints {
 		if !waitsFor(&f.spec.Until, p) {
 			continue
 		}

@@ -54,11 +54,12 @@ const giveWay = 500 * time.Millisecond
 func (s *Schedule) Rest(ctx context.Context, host string, granted time.Time, length time.Duration) error {
 	s.mu.Lock()
 	i := slices.IndexFunc(s.faults, func(f *scheduledFault) bool { return f.endsRestOf(host, granted) })
-	_, isCalm := s.calmSince()
 	comesByTime := func(f *scheduledFault) bool { return f.spec.From.Timed && !isClosed(f.ended) } // it waits for nobody
-	awaitsSecondHost := isCalm && s.waitsForWork && !s.hasResumed() && !slices.ContainsFunc(s.faults, comesByTime)
-	if awaitsSecondHost && s.lastWork.host == host && s.inARow > 1 {
-		length = max(length, giveWay)
+	if s.waitsForWork && s.lastWork.host == host && s.inARow > 1 {
+		_, isCalm := s.calmSince()
+		if awaitsSecondHost := isCalm && !s.hasResumed() && !slices.ContainsFunc(s.faults, comesByTime); awaitsSecondHost {
+			length = max(length, giveWay)
+		}
 	}
 	s.mu.Unlock()
 	if i < 0 || length == 0 {

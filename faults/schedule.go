@@ -35,6 +35,8 @@ type Schedule struct {
 	ctx    context.Context
 	faults []*scheduledFault
 	orders []Order
+	// atPoints has the faults that begin or end at a step of a host. Random faults are many, and have only times.
+	atPoints []*scheduledFault
 
 	controls  Controls
 	lockKey   string
@@ -126,6 +128,9 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 			met: make(chan struct{}), started: make(chan struct{}), ended: make(chan struct{}), outlived: make(chan struct{}),
 		})
 		s.faults[i].part = int64(i)
+		if isPoint(&spec.From) || isPoint(&spec.Until) || spec.AwaitWrite > 0 {
+			s.atPoints = append(s.atPoints, s.faults[i])
+		}
 		if !slices.Contains(spec.Nodes, Holder) && !slices.Contains(spec.Hosts, Holder) { // otherwise aim creates the fault when it starts
 			s.faults[i].fault = kind.make(c, spec, id)
 		}
@@ -253,7 +258,7 @@ func (s *Schedule) Reach(ctx context.Context, host string, do history.Do, before
 			s.start(f)
 		}
 	}
-	for _, f := range s.faults {
+	for _, f := range s.atPoints {
 		if hits(&f.spec.From, p, n) || f.awaits(p) {
 			s.start(f)
 		}
@@ -301,8 +306,10 @@ func hits(t *Trigger, p Point, n int) bool { return waitsFor(t, p) && t.Point.Nt
 // waitsFor reports whether a trigger waits for a point. It ignores the count of the point.
 func waitsFor(t *Trigger, p Point) bool {
 	q := &t.Point
-	return !t.Timed && !t.IsZero() && q.Host == p.Host && q.Do == p.Do && q.Before == p.Before
+	return isPoint(t) && q.Host == p.Host && q.Do == p.Do && q.Before == p.Before
 }
+
+func isPoint(t *Trigger) bool { return !t.Timed && !t.IsZero() }
 
 // countSinceStart returns how often a point was reached after the start of the fault had finished.
 // The parameter n is the number since the start of the run.

@@ -11,9 +11,9 @@ import (
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
-	"lockchaos/history"
 	"lockchaos/internal/column"
 	"lockchaos/internal/input"
+	"lockchaos/internal/spare"
 	"lockchaos/internal/standstill"
 	"lockchaos/internal/vclock"
 	"lockchaos/runner"
@@ -221,12 +221,13 @@ func (j *job) repeatOnDisk(ctx context.Context, batch runner.Batch) (err error) 
 // simulate runs a job in memory, and sets its counts. With the same seed, repeatOnDisk records the same history. It
 // returns only an error that ends the call.
 func (j *job) simulate(batch runner.Batch) error {
-	h, seed := new(history.History), batch.Seed+int64(j.round.number)-1
+	h, seed := spare.History(), batch.Seed+int64(j.round.number)-1
 	run := runner.Run{Name: j.key.String(), World: batch.WorldName, Scenario: j.scenario, Guard: j.key.Guard, Seed: seed, Keep: h}
 	err := run.Thin().DoIn(batch.Around, batch.World, io.Discard)
 	if errors.Is(err, standstill.Err) {
 		return fmt.Errorf("%s, round %d of --seed %d: %w", j.row.Lock, j.round.number, batch.Seed, errors.Unwrap(err))
 	}
+	defer spare.Return(h)
 	if err == nil {
 		j.counts, err = tally.Count(j.toCount(h, nil))
 	}

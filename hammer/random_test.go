@@ -3,6 +3,7 @@ package hammer
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -176,4 +177,30 @@ func TestAFewRandomFaultsTellNothing(t *testing.T) {
 	o.Every = time.Minute
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitInconclusive, "too few faults to tell", "for any cause untested")
+}
+
+// A round is counted with the thin client, and its evidence comes from go-redis.
+func TestTheThinClientGivesTheSameRounds(t *testing.T) {
+	t.Parallel()
+	o := randomOptions(time.Hour, "single", "single:hardened", "single:token=external", "single:token=clock:watchdog=true", "redlock")
+	c, err := Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	batch, _ := c.Batch()
+	c.fitNemeses(batch)
+	for number := range testtier.Size(testtier.Long, 2, 100) {
+		for _, j := range c.randomJobs(number + 1) {
+			if err := c.assignQuickly(j); err != nil {
+				t.Fatal(err)
+			}
+			var thin, real strings.Builder
+			run := runner.Run{Name: j.key.String(), World: o.World, Scenario: j.scenario, Guard: j.key.Guard, Seed: int64(number)}
+			bubble := func(f func()) { vtime.Bubble(t, f) }
+			err := errors.Join(run.Thin().DoIn(bubble, runner.Simulated, &thin), run.DoIn(bubble, runner.Simulated, &real))
+			if err != nil || thin.String() != real.String() {
+				t.Errorf("%s: the histories differ, or %v", j.key, err)
+			}
+		}
+	}
 }

@@ -183,11 +183,18 @@ func OnRedis() []System {
 	}, added...)
 }
 
+// found has the answers of Find, which each simulated run asks many times. A name never gets another system.
+var found sync.Map
+
 // Find returns the system of that name.
 func Find(name string) (System, error) {
+	if s, ok := found.Load(name); ok {
+		return s.(System), nil
+	}
 	var names []string
 	for _, s := range Systems() {
 		if s.Name == name {
+			found.Store(name, s)
 			return s, nil
 		}
 		names = append(names, s.Name)

@@ -4,11 +4,11 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"lockchaos/checker"
 	"lockchaos/history"
+	"lockchaos/internal/spare"
 	"lockchaos/internal/standstill"
 	"lockchaos/scenario"
 )
@@ -82,11 +82,6 @@ func (r Run) hash(bubble func(func()), w World) (string, error) {
 	return hex.EncodeToString(hash.Sum(nil)), err
 }
 
-// spare is the event buffer of the last run. The next run uses it again, because a new buffer for
-// each run took 7 % of the time. It is not in a sync.Pool, because the garbage collector would
-// remove it from there during the second run of a seed.
-var spare atomic.Pointer[[]history.Event]
-
 // runSeed lends the history to read, unless that is nil.
 func runSeed(bubble func(func()), w World, s *scenario.Scenario, guard string, seed int64, read func(*history.History, *scenario.Scenario)) Seed {
 	out := Seed{Scenario: s.Name, System: s.Lock.System, Guard: guard, Seed: seed,
@@ -96,11 +91,8 @@ func runSeed(bubble func(func()), w World, s *scenario.Scenario, guard string, s
 		out.Error = err.Error()
 		return out
 	}
-	h := &history.History{}
-	if room := spare.Swap(nil); room != nil {
-		h.Events = (*room)[:0]
-	}
-	defer func() { spare.Store(&h.Events) }() // the result does not use the events any more
+	h := spare.History()
+	defer spare.Return(h) // after a standstill, the process ends
 	r := Run{Name: s.Name, World: scenario.Simulation, Scenario: drawn, Guard: guard, Seed: seed, Keep: h}
 	out.Hash, err = r.hash(bubble, w)
 	out.Faults = len(drawn.Faults)

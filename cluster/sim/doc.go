@@ -17,7 +17,7 @@
 //   - Its pool never makes a command wait. A dialer stands in for the way in which the pool gives up.
 //   - If an idle connection to the master of a Sentinel group has broken, this costs one retry.
 //
-// Sweeps use a thin client for redsync and the resource. It gives the same histories.
+// Sweeps use a thin client for redsync, the lock single and the resource. It gives the same histories.
 //
 // # Replicas and Sentinels
 //

@@ -107,9 +107,10 @@ func (c *Cluster) StartHost(ctx context.Context, name string, init host.Init, ev
 		return nil, fmt.Errorf("worker %s: an external program cannot run in the simulation", name)
 	}
 	system, _ := locks.Find(init.System) // the host rejects an unknown system
+	isSimple := system.Redsync || system.Name == "single"
 	p := c.newProcess(name)
 	dial := func(addr, _ string, o locks.Options) *redis.Client {
-		return c.link(name, addr).newClient(p, host.Options(addr, "", o), system.Redsync && !o.Breaker) // the thin client would skip a breaker
+		return c.link(name, addr).newClient(p, host.Options(addr, "", o), isSimple && !o.Breaker) // the thin client would skip a breaker
 	}
 	p.server = host.NewServer(dial, p.forwardEvents(events))
 	c.mu.Lock()

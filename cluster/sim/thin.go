@@ -13,7 +13,7 @@ import (
 	"lockchaos/internal/concurrent"
 )
 
-// thin is a faster client for the commands of redsync's Pool and of the resource. It uses the same
+// thin is a faster client for the commands of redsync's Pool, the lock single and the resource. It uses the same
 // connections as go-redis, but encodes nothing. It must give the same history as go-redis, byte for
 // byte, because go-redis repeats the seeds that a sweep has found.
 type thin struct {

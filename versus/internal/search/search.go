@@ -5,12 +5,11 @@ import (
 	"io"
 	"iter"
 	"slices"
-	"sync"
 
 	"lockchaos/checker"
 	"lockchaos/faults"
-	"lockchaos/history"
 	"lockchaos/internal/column"
+	"lockchaos/internal/spare"
 	"lockchaos/runner"
 	"lockchaos/scenario"
 	"lockchaos/versus/internal/result"
@@ -132,17 +131,13 @@ type outcome struct {
 	hasConflict bool // one fault kept another from starting
 }
 
-// histories lends each run the room for its events.
-var histories = sync.Pool{New: func() any { return new(history.History) }}
-
 func (d *draft) simulate(bubble func(func()), seed int64) (o outcome, err error) {
 	s, err := d.finishUnsaved()
 	if err != nil {
 		return o, err
 	}
-	h := histories.Get().(*history.History)
-	defer histories.Put(h)
-	*h = history.History{Events: h.Events[:0]}
+	h := spare.History()
+	defer spare.Return(h) // after a standstill, the process ends
 	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: h}
 	if err := r.Thin().DoIn(bubble, runner.Simulated, io.Discard); err != nil {
 		return o, err
