@@ -2,6 +2,7 @@ package hammer
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -12,27 +13,29 @@ import (
 	"lockchaos/hammer/internal/answer"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
-	"lockchaos/internal/concurrent"
 	"lockchaos/report"
 	"lockchaos/report/page"
 	"lockchaos/results"
+	"lockchaos/runner"
 )
 
-// keepEvidence adds the counts of a round to the rows. A long call keeps only the runs to which a row refers. Each
-// run that stays gets its page.
-func (c *Call) keepEvidence(dir string, jobs []*job) (err error) {
-	var kept []*job
-	for _, j := range jobs {
-		if j.counts != nil && (j.row.Add(j.counts) || c.isOneCycle) {
-			kept = append(kept, j)
-		} else {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, j.key.Path())))
+// keepEvidence counts the runs of a round, and adds them to their rows. A long call keeps only the runs to which a row
+// refers. Each run that stays gets its page.
+func (c *Call) keepEvidence(batch runner.Batch, jobs []*job) error {
+	err := onAllProcessors(context.Background(), batch.Jobs, jobs, func(j *job) error { // no two have the same row
+		defer func() { j.history = nil }() // it takes much memory
+		if err := j.count(); err != nil {
+			return err
 		}
-	}
+		if j.counts != nil && (j.row.Add(j.counts) || c.isOneCycle) {
+			return j.savePage(batch.Dir)
+		}
+		return os.RemoveAll(filepath.Join(batch.Dir, j.key.Path()))
+	})
 	if slices.ContainsFunc(jobs, func(j *job) bool { return j.counts != nil }) {
 		c.result.Rounds++
 	}
-	return errors.Join(err, concurrent.Each(kept, func(j *job) error { return j.savePage(dir) }))
+	return err
 }
 
 func (j *job) savePage(dirOfCall string) error {

@@ -9,7 +9,6 @@ import (
 
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/internal/column"
-	"lockchaos/internal/concurrent"
 	"lockchaos/runner"
 	"lockchaos/scenario"
 )
@@ -107,8 +106,7 @@ func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter 
 	}
 	meter.follow(c.result, batch.Dir, jobs)
 	broken := runAndCheck(ctx, batch, jobs)
-	uncounted := concurrent.Each(jobs, (*job).count)
-	if err := errors.Join(broken, uncounted, c.keepEvidence(batch.Dir, jobs)); err != nil {
+	if err := errors.Join(broken, c.keepEvidence(batch, jobs)); err != nil {
 		return err
 	}
 	meter.follow(c.result, "", nil)

@@ -100,9 +100,7 @@ func runAndCheck(ctx context.Context, batch runner.Batch, jobs []*job) error {
 		batch.Scenarios = append(batch.Scenarios, j.scenario)
 	}
 	running, isSimulated := ctx, batch.Around != nil
-	if isSimulated {
-		r.Jobs = 1 // a staged round has a long history
-	} else {
+	if !isSimulated {
 		var stop func()
 		running, stop = windingDown(ctx)
 		defer stop()

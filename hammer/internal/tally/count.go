@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lockchaos/checker"
@@ -75,6 +76,7 @@ type analyser struct {
 	stuckFences    []*history.Event
 	silent         map[int64]bool // the acquires that asked no server
 	ending         ending
+	isPrompt       func() bool // hasPromptClient, which reads all calls
 }
 
 func newAnalyser(run Run) (*analyser, error) {
@@ -110,6 +112,7 @@ func newAnalyser(run Run) (*analyser, error) {
 			c.meter.Paced[e.Op] += time.Duration(e.Value)
 		}
 	}
+	c.isPrompt = sync.OnceValue(c.hasPromptClient)
 	c.working = r.Working(c.lock)
 	c.holds = c.findHolds()
 	if !c.isRandom {

@@ -118,7 +118,7 @@ func (c *analyser) addAbsences(t *Tries, f *fault, window period) {
 	if f.kind.OfHolder || c.r.Quorum() > 1 {
 		return
 	}
-	isPrompt := c.hasPromptClient()
+	isPrompt := c.isPrompt()
 	for _, a := range c.away {
 		length := min(a.From+a.Length, window.To) - max(a.From, window.From)
 		switch {
