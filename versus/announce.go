@@ -4,16 +4,18 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 // longestSilence is the time after which announce repeats its line.
-const longestSilence = 30 * time.Second
+const longestSilence = 10 * time.Second
 
-// announce runs a step that prints nothing, and names it until it ends. On a busy machine, that can take minutes.
-func announce(progress io.Writer, name string, step func()) {
+// announce runs a step that prints nothing, and says how far it has come. The step calls count after each of its parts.
+func announce(progress io.Writer, name string, parts int, step func(count func())) {
 	fmt.Fprintln(progress, name)
 	began, over := time.Now(), make(chan struct{})
+	var done atomic.Int64
 	var printer sync.WaitGroup
 	printer.Go(func() {
 		for {
@@ -21,11 +23,11 @@ func announce(progress io.Writer, name string, step func()) {
 			case <-over:
 				return
 			case <-time.After(longestSilence):
-				fmt.Fprintf(progress, "still %s, after %.0f s\n", name, time.Since(began).Seconds())
+				fmt.Fprintf(progress, "%s: %d of %d parts done after %.0f s\n", name, done.Load(), parts, time.Since(began).Seconds())
 			}
 		}
 	})
-	step()
+	step(func() { done.Add(1) })
 	close(over)
 	printer.Wait()
 }

@@ -56,7 +56,9 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 	}
 	turn := time.Since(began)
 	var unfinished error
-	announce(progress, "searching for failures in the simulation", func() { unfinished = c.search(ctx, &batch, args) })
+	announce(progress, "searching for failures in the simulation", c.plan.Pieces(), func(count func()) {
+		unfinished = c.search(ctx, &batch, args, count)
+	})
 	runs := rounds.New(c.plan)
 	if t.World == scenario.Simulation {
 		c.Dir, c.Runs, err = batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {
@@ -126,13 +128,16 @@ func (c *Comparison) runOnServers(ctx context.Context, runs *rounds.Rounds, batc
 
 // search collects the searches and the random moments from copies of this program. It gives the batch the ways that
 // have broken a lock.
-func (c *Comparison) search(ctx context.Context, batch *runner.Batch, args []string) error {
+func (c *Comparison) search(ctx context.Context, batch *runner.Batch, args []string, count func()) error {
 	calls := make([][]string, runtime.NumCPU())
 	for i := range calls {
 		calls[i] = append(slices.Clone(args), results.Shard{Index: i, Of: len(calls)}.String())
 	}
 	var samples []search.Sample
-	err := worker.Collect(ctx, calls, func(part []search.Sample) { samples = append(samples, part...) })
+	err := worker.Collect(ctx, calls, func(s search.Sample) {
+		samples = append(samples, s)
+		count()
+	})
 	planned := c.plan.Scenarios()
 	err = errors.Join(err, c.plan.Take(samples))
 	leftOut := func(s *scenario.Scenario) bool { // because this machine cannot run it

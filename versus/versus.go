@@ -94,11 +94,7 @@ func Plan(o Options) (*Comparison, error) {
 
 // Sample simulates one part of the searches and random moments, and writes them for Run.
 func (c *Comparison) Sample(bubble func(func()), part results.Shard, out io.Writer) error {
-	samples, err := c.plan.Simulate(bubble, part)
-	if err != nil {
-		return err
-	}
-	return json.NewEncoder(out).Encode(samples)
+	return c.plan.Simulate(bubble, part, func(s search.Sample) error { return json.NewEncoder(out).Encode(s) })
 }
 
 // endings has the ending of the saved page for each format.

@@ -91,16 +91,22 @@ func share(all []piece, part results.Shard) (ours []piece) {
 	return ours
 }
 
-// Simulate does one part of the searches and random moments of all locks that the simulation has.
-func (p *Plan) Simulate(bubble func(func()), part results.Shard) (all []Sample, err error) {
-	for _, piece := range share(p.pieces(bubble), part) {
+// Pieces returns the number of samples of all parts.
+func (p *Plan) Pieces() int { return len(p.pieces(nil)) }
+
+// Simulate does one part of the searches and random moments of all locks that the simulation has. It begins with the
+// short ones, so that the user sees progress.
+func (p *Plan) Simulate(bubble func(func()), part results.Shard, take func(Sample) error) error {
+	for _, piece := range slices.Backward(share(p.pieces(bubble), part)) {
 		s, err := piece.do()
 		if err != nil {
-			return nil, err
+			return err
 		}
-		all = append(all, s)
+		if err := take(s); err != nil {
+			return err
+		}
 	}
-	return all, nil
+	return nil
 }
 
 // Simulate searches a cell and its remedy, and tries random moments. A run that proves nothing is in no rate.
