@@ -5,7 +5,10 @@ GO ?= go
 export GO
 # -trimpath keeps the path of this clone out of the packages, so all clones on a machine share the
 # build cache. The compiler is faster without data for debuggers.
-export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false
+# These large clients compile without inlining. Each package that sees a type of go-redis would otherwise
+# inline its methods into 1,470 wrappers.
+NOT_INLINED := github.com/redis/go-redis/v9 github.com/jackc/... github.com/nats-io/... github.com/prometheus/... go.etcd.io/... google.golang.org/...
+export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false $(foreach p,$(NOT_INLINED),'-gcflags=$(p)=-dwarf=false -l')
 # Put the real Python first in PATH. Tests start it often, and a shim, such as that of pyenv, is
 # slower than Python itself. A folder that is in PATH keeps its place, because /usr/bin could hide the user's Go.
 ifeq ($(MAKELEVEL),0)
