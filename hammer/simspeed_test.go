@@ -6,6 +6,7 @@ import (
 	"net"
 	"os/exec"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -33,18 +34,24 @@ func costOf(b *testing.B, program, args string) cost {
 	cmd.SysProcAttr = subprocess.Attributes()
 	start := time.Now()
 	if out, err := cmd.CombinedOutput(); err != nil {
-		b.Fatalf("%s: %v\n%s", cmd, err, out)
+		b.Errorf("%s: %v\n%s", cmd, err, out)
+		return cost{}
 	}
 	ended := cmd.ProcessState
 	return cost{time.Since(start), ended.UserTime() + ended.SystemTime(), float64(ended.SysUsage().(*syscall.Rusage).Maxrss)}
 }
 
-// BenchmarkSimulatedCalls reports each cost as a share of that of the program in the environment variable EARLIER.
+// BenchmarkSimulatedCalls reports each cost as a share of that of the program in the environment variable EARLIER. The two
+// run at the same time, because the load of a machine changes their processor time by a third.
 func BenchmarkSimulatedCalls(b *testing.B) {
-	earlier := testtier.Hammer.Required(b, "EARLIER")
+	earlier, program := testtier.Hammer.Required(b, "EARLIER"), testtier.Program(b, "..")
 	for _, c := range [][2]string{{"random", randomCall}, {"cells", "hammer" + longSettings}, {"versus", "versus --locks sentinel,redlock" + longSettings}} {
 		b.Run(c[0], func(b *testing.B) {
-			then, now := costOf(b, earlier, c[1]), costOf(b, testtier.Program(b, ".."), c[1])
+			var then cost
+			var other sync.WaitGroup
+			other.Go(func() { then = costOf(b, earlier, c[1]) })
+			now := costOf(b, program, c[1])
+			other.Wait()
 			b.ReportMetric(0, "ns/op")
 			b.ReportMetric(now.processor.Seconds(), "s")
 			b.ReportMetric(now.processor.Seconds()/then.processor.Seconds(), "processor")
@@ -76,7 +83,7 @@ func BenchmarkTwoProcessors(b *testing.B) {
 // lock clients alone make as many tries and releases, if each reply is there at once.
 func BenchmarkBesideTheClients(b *testing.B) {
 	testtier.In(b, testtier.Hammer)
-	testtier.Program(b, "..") // its build must not count
+	b.Setenv("LOCKCHAOS_TEST_PROGRAM", testtier.Program(b, "..")) // its build must not count
 	began := processorTime()
 	rows := measured(b, strings.Fields(randomCall)[1:]...).result.Rows
 	ours := processorTime() - began
