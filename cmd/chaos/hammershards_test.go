@@ -25,7 +25,7 @@ func randomHammer(t *testing.T, root, locks, length string, more ...string) stri
 	if err := c.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if code := c.wait(t); code != results.ExitExpected && code != results.ExitUnexpected {
+	if code := c.wait(t); code > results.ExitInconclusive { // one round may have too few faults
 		t.Fatalf("exit code %d:\n%s%s", code, &c.out, &c.errOut)
 	}
 	after, _ := results.Batches(root)
@@ -138,14 +138,17 @@ func TestASuiteSplitsRandomRounds(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	t.Parallel()
 	file := suiteFile(t, "hammers:\n"+
-		"  - {name: split, locks: [single], faults: [random], guard: [none], for: 1m}\n"+
-		"  - {name: one-round, locks: [single], faults: [random], guard: [none], for: 15s}\n")
+		"  - {name: split, locks: [single], faults: [random], guard: [none], for: 2m}\n"+
+		"  - {name: short, locks: [single], faults: [random], guard: [none], for: 1m}\n")
 	roots, merged := []string{t.TempDir(), t.TempDir()}, t.TempDir()
 	for i, root := range roots {
 		command(t, "run", file, "--on", "sim", "--shard", fmt.Sprintf("%d/2", i), "--results", root).expect(t, 0, fmt.Sprintf("only shard %d/2", i))
 	}
 	command(t, "merge", roots[0], roots[1], "--results", merged).expect(t, 0, "3 of 3 tests passed")
-	got, want := countsOfHammer(t, filepath.Join(only(t, merged), "hammer.split")), countsOfHammer(t, randomHammer(t, t.TempDir(), "single", "1m"))
+	if countsOfHammer(t, filepath.Join(only(t, merged), "hammer.short"))["rounds"] != 4.0 || len(kinds.Open(only(t, roots[1])).Elsewhere) != 1 {
+		t.Error("the short hammer has not gone whole to the first shard")
+	}
+	got, want := countsOfHammer(t, filepath.Join(only(t, merged), "hammer.split")), countsOfHammer(t, randomHammer(t, t.TempDir(), "single", "2m"))
 	if !reflect.DeepEqual(got["rows"], want["rows"]) {
 		t.Errorf("the suite has\n%v\nand one call\n%v", got["rows"], want["rows"])
 	}

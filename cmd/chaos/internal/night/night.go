@@ -33,12 +33,15 @@ type Night struct {
 // Splits reports whether each shard does a piece of a part. Any other part goes whole to one shard.
 func Splits(p *results.Result) bool { return !kinds.Of(p.Kind).Whole || p.Shard != nil }
 
+// fewestRounds is what each shard must get of a hammer. With fewer, chance could make a shard inconclusive.
+const fewestRounds = 4
+
 // New takes the parts of this shard.
 func New(heading *results.Result, suite *scenario.Suite, all []Part) *Night {
 	n := &Night{Result: heading, Here: all, suite: suite}
 	if n.Shard != nil {
 		for _, p := range all {
-			if p.hammer != nil && p.hammer.Split(*n.Shard) == nil {
+			if p.hammer != nil && p.hammer.Split(n.Shard.Part(0, fewestRounds)) == nil {
 				p.Shard = n.Shard
 			}
 		}
