@@ -22,7 +22,7 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 	if err := c.fitToWorld(batch); err != nil {
 		return false, err
 	}
-	meter := startMeter(ctx.Done(), c.result, c.expectedTime(batch), progress, columns)
+	meter := startMeter(ctx.Done(), c.result, c.estimate(batch), progress, columns)
 	defer meter.stop()
 
 	if err := c.learnLocks(ctx, batch, meter); err != nil {
@@ -36,7 +36,7 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 		err = explain(ctx, batch)
 	}
 	if err == nil {
-		c.measureYear(ctx, batch)
+		c.measureYear(ctx, batch, meter)
 	}
 	err = withInterrupt(ctx, err)
 	done, unsaved := c.finish(batch.Dir, err)
@@ -104,12 +104,12 @@ func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter 
 		}
 		j.assign(s, c.played)
 	}
-	meter.follow(c.result, batch.Dir, jobs)
+	meter.follow(c.result, batch.Dir, jobs, usualStart+c.lasts(jobs[0].round), c.waves(batch, jobs))
 	broken := runAndCheck(ctx, batch, jobs)
 	if err := errors.Join(broken, c.keepEvidence(batch, jobs)); err != nil {
 		return err
 	}
-	meter.follow(c.result, "", nil)
+	meter.follow(c.result, "", nil, 0, 0)
 	return c.saveCounts(batch.Dir)
 }
 

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/hammer/internal/answer"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/testtier"
 )
@@ -148,21 +147,5 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 	c.Dir = t.TempDir()
 	if page := plainWords(t, c, "html"); !strings.Contains(page, x.Story) || !strings.Contains(page, "The saved runs lack this try") {
 		t.Error("without its runs, the page loses its stories, or hides that")
-	}
-}
-
-func TestProgressNamesTheFault(t *testing.T) {
-	testtier.In(t, testtier.Main)
-	t.Parallel()
-	o := options(0, "server-pause", "single")
-	o.Guards = []string{"none"}
-	c, dir := simulated(t, o, nil)
-	h := c.result.Open(dir, c.result.Rows[0].Tries[0].Run).History
-	live := new(tail)
-	for line := range strings.Lines(string(h.Bytes())) {
-		live.count([]byte(line))
-	}
-	if text := answer.SoFar(c.result, time.Minute, time.Second, live.fault, 80); !strings.Contains(text, "Running for 1 s. Fault: a server hangs.") {
-		t.Error(text)
 	}
 }

@@ -583,35 +583,6 @@ func TestWrongOptions(t *testing.T) {
 	}
 }
 
-func TestTheMeterCountsAHistoryWhileItGrows(t *testing.T) {
-	testtier.In(t, testtier.Unit, testtier.Race)
-	c, err := Plan(options(0, "", "single"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var screen strings.Builder
-	dir, m := t.TempDir(), &meter{to: &screen, columns: 80, began: time.Now()}
-	m.follow(c.result, dir, []*job{{row: c.result.Rows[0]}})
-	defer m.forget()
-	m.tails[0].path = filepath.Join(dir, results.HistoryFile)
-	const wrote = `{"kind":"return","do":"write","result":"ok","value":7}` + "\n"
-	for _, step := range []struct{ history, want string }{
-		{wrote + wrote[:20], "Increments with the lock alone 1 The counter with the lock alone 7"},
-		{wrote + wrote + `{"kind":"return","do":"read","result":"refused"}` + "\n", "Increments with the lock alone 2 The counter with the lock alone 7"},
-	} {
-		if err := os.WriteFile(m.tails[0].path, []byte(step.history), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		screen.Reset()
-		if m.draw(); !strings.Contains(strings.Join(strings.Fields(screen.String()), " "), step.want) {
-			t.Errorf("expected %s:\n%s", step.want, &screen)
-		}
-	}
-	if !strings.HasPrefix(screen.String(), "\r\x1b[10A") {
-		t.Errorf("the meter does not write over its ten lines: %q", &screen)
-	}
-}
-
 // With the 50 ms of redsync's default, no try ends in time if each round trip is as slow as on a starved machine.
 func TestRedlockWorksOnASlowMachine(t *testing.T) {
 	for lock, want := range map[string]int{"redlock": results.ExitExpected, "redlock:timeout_factor=0.05": results.ExitInconclusive} {

@@ -1,10 +1,7 @@
 package hammer
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -15,42 +12,48 @@ import (
 	"sync"
 	"time"
 
-	"lockchaos/faults"
+	"golang.org/x/term"
+
 	"lockchaos/hammer/internal/answer"
-	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
-	"lockchaos/history"
 	"lockchaos/report/clean"
 	"lockchaos/results"
 )
 
-// meter shows the counts while the rounds run. On a terminal it redraws them, from the answers that the workers get.
-// Elsewhere it writes how long the call takes, and for a long call its progress, twice a minute.
+// meter shows how far a call has come. On a terminal it redraws the table, from the answers that the workers get.
+// Elsewhere it writes how long the call takes, and then a line twice a minute.
 type meter struct {
 	to           io.Writer
 	columns      int // 0 if to is no terminal
-	expected     time.Duration
 	began, shown time.Time
 	end          chan struct{}
 	ended        sync.WaitGroup
 
-	mu      sync.Mutex
-	before  tally.Result  // a copy of the counts before this round
-	tails   map[int]*tail // by the index of the row
-	lines   int           // on the terminal now
-	invites bool          // see invite
+	mu       sync.Mutex
+	before   tally.Result  // a copy of the counts before this round
+	tails    map[int]*tail // by the index of the row
+	estimate estimate
+	// past is the planned time of the earlier rounds, and length that of a run of this one. waves is as in Call.waves.
+	past, length time.Duration
+	waves        int
+	step         string // after the rounds
+	lines        int    // on the terminal now
+	invites      bool   // see invite
 }
 
-func startMeter(interrupt <-chan struct{}, r *tally.Result, expected time.Duration, to io.Writer, columns int) *meter {
-	m := &meter{to: cmp.Or(to, io.Discard), columns: columns, expected: expected, began: time.Now(), shown: time.Now(), end: make(chan struct{})}
-	m.follow(r, "", nil)
-	if columns == 0 && expected > 0 {
-		fmt.Fprintln(to, answer.Takes(expected))
+func startMeter(interrupt <-chan struct{}, r *tally.Result, e estimate, to io.Writer, columns int) *meter {
+	now := time.Now()
+	e.began, e.moved = now, now
+	m := &meter{to: cmp.Or(to, io.Discard), columns: columns, estimate: e, began: now, shown: now, end: make(chan struct{})}
+	m.follow(r, "", nil, 0, 0)
+	if columns == 0 && !e.isSimulated {
+		fmt.Fprintln(m.to, answer.Takes(e.planned+e.after))
 	}
 	m.invites = r.Staging != nil
 	if screen, ok := to.(*clean.Screen); ok && columns > 0 { // it would remove the codes that move the cursor
 		m.to = screen.To
 	}
+	m.draw()
 	m.ended.Go(func() {
 		for {
 			select {
@@ -77,34 +80,75 @@ func (m *meter) stop() {
 	m.replace("")
 }
 
-// follow begins to read the histories of a round.
-func (m *meter) follow(r *tally.Result, dir string, jobs []*job) {
+// follow ends the last round, and begins to read the histories of the next. Its runs take some waves of some length.
+func (m *meter) follow(r *tally.Result, dir string, jobs []*job, length time.Duration, waves int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.forget()
 	m.before = r.Copy()
+	m.past += time.Duration(m.waves) * m.length
+	m.length, m.waves = length, waves
+	m.estimate.advance(m.past, time.Now())
+	m.estimate.planned = max(m.estimate.planned, m.past+time.Duration(waves)*length)
 	m.tails = map[int]*tail{}
 	for _, j := range jobs {
-		m.tails[slices.Index(r.Rows, j.row)] = &tail{path: filepath.Join(dir, j.key.Path(), results.HistoryFile)}
+		t := &tail{job: j, path: filepath.Join(dir, j.key.Path(), results.HistoryFile)}
+		t.Broke = map[string]bool{}
+		m.tails[slices.Index(r.Rows, j.row)] = t
 	}
 }
 
-// log tells a reader without a terminal that a long call goes on.
+// followYear shows a share of the year. Its pace has nothing to do with that of the rounds.
+func (m *meter) followYear(lock string, share float64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now := time.Now()
+	if m.step == "" {
+		m.estimate = estimate{planned: time.Hour, isSimulated: true, began: now, moved: now}
+	}
+	m.step = "Simulating a year of " + lock + "."
+	m.estimate.advance(time.Duration(share*float64(time.Hour)), now)
+}
+
+// progress takes the slowest run of a round. If its runs follow each other, it takes their mean.
+func (m *meter) progress() answer.Progress {
+	p := answer.Progress{Doing: m.step, Runs: map[int]answer.Glimpse{}}
+	slowest, sum := m.length, time.Duration(0)
+	for _, i := range slices.Sorted(maps.Keys(m.tails)) {
+		t := m.tails[i]
+		t.read()
+		p.Runs[i] = t.Glimpse
+		if t.noun != "" {
+			p.Doing = cmp.Or(p.Doing, "Fault: "+t.noun+".") // the other runs get the same faults
+		}
+		slowest = min(slowest, t.position(m.length))
+		sum += t.position(m.length)
+	}
+	now := time.Now()
+	switch n := time.Duration(len(m.tails)); {
+	case n == 0, m.estimate.isSimulated:
+	case m.waves > 1:
+		m.estimate.advance(m.past+time.Duration(m.waves)*sum/n, now)
+	default:
+		m.estimate.advance(m.past+slowest, now)
+	}
+	if p.Left = m.estimate.left(now); p.Left > 0 {
+		p.Share = 1 - p.Left.Seconds()/(now.Sub(m.began)+p.Left).Seconds()
+	}
+	return p
+}
+
+// log tells a reader without a terminal that a call goes on.
 func (m *meter) log() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	isLong := m.expected == 0 || m.expected > 3*time.Minute || m.before.IsRandom()
-	if m.columns > 0 || !isLong || time.Since(m.shown) < 30*time.Second {
+	if m.columns > 0 {
 		return
 	}
-	m.shown = time.Now()
-	begun := 0
-	for _, t := range m.tails {
-		if _, err := os.Stat(filepath.Dir(t.path)); err == nil {
-			begun++
-		}
+	if p := m.progress(); time.Since(m.shown) >= 30*time.Second {
+		m.shown = time.Now()
+		fmt.Fprintln(m.to, p.Line())
 	}
-	fmt.Fprintln(m.to, answer.Progress(&m.before, begun, len(m.tails), time.Since(m.began), m.fault()))
 }
 
 func (m *meter) forget() {
@@ -123,7 +167,7 @@ func (m *meter) invite() {
 	}
 	for _, t := range m.tails {
 		t.read()
-		if t.added+int64(t.refused) == 0 {
+		if !t.hasAnswer {
 			return
 		}
 	}
@@ -138,87 +182,21 @@ func (m *meter) draw() {
 	if m.columns == 0 {
 		return
 	}
-	now := m.before.Copy()
-	for i, t := range m.tails {
-		t.read()
-		now.Rows[i].Added += t.added
-		now.Rows[i].Value += t.value
-		now.Rows[i].Refused += t.refused
-	}
-	m.replace(answer.SoFar(&now, m.expected, time.Since(m.began), m.fault(), m.columns))
-}
-
-// fault names the latest fault of the first run that has had one, or returns "". The other runs get the same faults.
-func (m *meter) fault() string {
-	for _, i := range slices.Sorted(maps.Keys(m.tails)) {
-		t := m.tails[i]
-		t.read()
-		if t.fault != "" {
-			return t.fault
+	rows := 24
+	if f, isFile := m.to.(*os.File); isFile {
+		if _, height, err := term.GetSize(int(f.Fd())); err == nil && height > 0 {
+			rows = height
 		}
 	}
-	return ""
+	m.replace(answer.SoFar(&m.before, m.progress(), m.columns, rows))
 }
 
 // replace writes text over the lines that the meter wrote last.
 func (m *meter) replace(text string) {
+	erase := ""
 	if m.lines > 0 {
-		fmt.Fprintf(m.to, "\r\x1b[%dA\x1b[J", m.lines)
+		erase = fmt.Sprintf("\r\x1b[%dA\x1b[J", m.lines)
 	}
-	fmt.Fprint(m.to, text)
+	fmt.Fprint(m.to, erase+text) // one write, so that nothing flickers
 	m.lines = strings.Count(text, "\n")
-}
-
-// tail counts the answers of the resource in a history that is being written.
-type tail struct {
-	path  string
-	file  *os.File
-	lines *bufio.Reader
-	begun []byte // a line that is not complete yet
-
-	added, value int64
-	refused      int
-	fault        string // the noun of the latest one
-}
-
-func (t *tail) read() {
-	if t.file == nil {
-		f, err := os.Open(t.path)
-		if err != nil { // the run has not begun
-			return
-		}
-		t.file, t.lines = f, bufio.NewReader(f)
-	}
-	for {
-		part, err := t.lines.ReadBytes('\n')
-		t.begun = append(t.begun, part...)
-		if err != nil {
-			return
-		}
-		t.count(t.begun)
-		t.begun = t.begun[:0]
-	}
-}
-
-// count decodes only the lines that count. Each other line would take time from the runs.
-func (t *tail) count(line []byte) {
-	has := func(text string) bool { return bytes.Contains(line, []byte(text)) }
-	isWrite := has(`"kind":"return","do":"write"`)
-	switch {
-	case has(`"result":"refused"`) && (isWrite || has(`"kind":"return","do":"read"`)):
-		t.refused++
-	case isWrite && has(`"result":"ok"`):
-		var e struct{ Value int64 }
-		_ = json.Unmarshal(line, &e) // the recorder has written it
-		t.added++
-		t.value = e.Value
-	case has(`"kind":"fault"`) && has(`"step":"start"`):
-		var e struct{ Fault history.FaultStep }
-		_ = json.Unmarshal(line, &e) // as above
-		k, _ := faults.Find(e.Fault.Name)
-		t.fault = k.Noun
-		if staged := plan.Find(e.Fault.Row); staged != nil && staged != plan.Random {
-			t.fault = staged.Row
-		}
-	}
 }

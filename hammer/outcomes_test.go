@@ -227,7 +227,7 @@ func TestTheFirstLineSaysHowLongItTakes(t *testing.T) {
 	}
 	batch, _ := c.Batch()
 	var said strings.Builder
-	startMeter(nil, c.result, c.expectedTime(batch), &said, 0).stop()
+	startMeter(nil, c.result, c.estimate(batch), &said, 0).stop()
 	if want := c.result.Settings.For.Minutes(); c.expectedTime(batch).Minutes() < want || !strings.HasPrefix(said.String(), "This test takes about ") {
 		t.Errorf("for %.0f minutes of work, it says %q", want, &said)
 	}

@@ -181,7 +181,7 @@ func (s *orderedSum) add(number int, jobs []*job) (kept []*job) {
 		}
 	}
 	s.unsaved += len(kept)
-	s.meter.follow(c.result, "", nil)
+	s.meter.follow(c.result, "", nil, c.roundTime(), 1)
 	return kept
 }
 

@@ -143,14 +143,21 @@ func (c *Call) lasts(r round) time.Duration {
 	return end
 }
 
-// expectedTime is how long the call takes if no lock gets stuck. It is 0 in the simulation.
+// estimate returns the plan for the meter.
+func (c *Call) estimate(batch runner.Batch) estimate {
+	return estimate{planned: c.expectedTime(batch), isSimulated: batch.Around != nil, after: c.expectedYear()}
+}
+
+// roundTime is the part of --for that a round of random faults has.
+func (c *Call) roundTime() time.Duration {
+	return c.result.Settings.For / time.Duration(c.result.Settings.Rounds)
+}
+
+// expectedTime is how long the rounds take if no lock gets stuck.
 func (c *Call) expectedTime(batch runner.Batch) (sum time.Duration) {
-	if batch.Around != nil {
-		return 0
-	}
 	if c.isRandom() {
 		_, rounds := c.result.Share()
-		return c.result.Settings.For / time.Duration(c.result.Settings.Rounds) * time.Duration(rounds)
+		return c.roundTime() * time.Duration(rounds)
 	}
 	for r := range c.rounds {
 		if c.isOver(r, sum) {

@@ -111,7 +111,7 @@ func TestAHoldThatEndsTooSoonIsNoEvidence(t *testing.T) {
 	batch, _ := c.Batch()
 	batch.Dir, batch.World = t.TempDir(), runner.Simulated
 	batch.Jobs, batch.Around = 1, func(run func()) { vtime.Bubble(t, run) }
-	meter := startMeter(nil, c.result, 0, io.Discard, 0)
+	meter := startMeter(nil, c.result, estimate{}, io.Discard, 0)
 	defer meter.stop()
 	if err := c.play(t.Context(), batch, c.jobsOf(round{faults: []plan.Fault{early, early.Watched()}}), meter); err != nil {
 		t.Fatal(err)
@@ -162,21 +162,6 @@ func TestRunsThatWaitForServersTakeLonger(t *testing.T) {
 	batch.World = oneAtATime{isTaken: new(bool)}
 	if apart := c.expectedTime(batch); apart != 9*together {
 		t.Errorf("nine runs take %s at once, and %s one after the other", together, apart)
-	}
-}
-
-func TestALogShowsThatALongCallGoesOn(t *testing.T) {
-	c, err := Plan(Defaults())
-	if err != nil {
-		t.Fatal(err)
-	}
-	var log strings.Builder
-	m := &meter{to: &log, expected: time.Hour, began: time.Now().Add(-time.Minute)}
-	m.follow(c.result, t.TempDir(), c.jobsOf(round{}))
-	m.log()
-	m.log()
-	if text := log.String(); strings.Count(text, "\n") != 1 || !strings.Contains(text, "round 1 has begun") {
-		t.Errorf("%q", text)
 	}
 }
 

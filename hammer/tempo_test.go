@@ -102,7 +102,7 @@ func TestARoundFitsIntoItsHistory(t *testing.T) {
 	c.result.Settings.Spacing = 100 * time.Millisecond
 	batch, _ := c.Batch()
 	batch.Dir, batch.World, batch.Around = t.TempDir(), runner.Simulated, func(run func()) { vtime.Bubble(t, run) }
-	if err := c.play(t.Context(), batch, c.jobsOf(round{number: 1, length: o.For}), startMeter(nil, c.result, 0, nil, 0)); err != nil {
+	if err := c.play(t.Context(), batch, c.jobsOf(round{number: 1, length: o.For}), startMeter(nil, c.result, estimate{}, nil, 0)); err != nil {
 		t.Fatal(err)
 	}
 	c.result.Unfinished = ""

@@ -34,7 +34,8 @@ type yearPlan struct {
 	servers    column.Settings
 	bubble     func(func())
 	processors int
-	downAfters []time.Duration // of the measured locks with Sentinels
+	show       func(lock string, share float64) // of the current column
+	downAfters []time.Duration                  // of the measured locks with Sentinels
 }
 
 // Without a word from the user, jobs come at usualJobs a second, unless the lock would be busier than usualLoad.
@@ -62,7 +63,7 @@ func (c *Call) planYear(o Options, s tally.Settings) (*yearPlan, error) {
 		turn := float64(s.Workers) / cmp.Or(jobs, min(usualJobs, usualLoad/work))
 		rest = time.Duration((turn - work) * float64(time.Second))
 	}
-	p := &yearPlan{bubble: o.Bubble}
+	p := &yearPlan{bubble: o.Bubble, show: func(string, float64) {}}
 	p.servers = column.Settings{TTL: cmp.Or(o.TTL, column.RedsyncTTL), Persistence: o.Persistence, DownAfter: cmp.Or(o.DownAfter, column.StockDownAfter)}
 	p.Year = year.Year{TTL: p.servers.TTL, Rest: rest, Budget: budget, Assumed: assumed}
 	p.Jobs = min(float64(s.Workers)/(rest.Seconds()+work), 1/work)
@@ -84,7 +85,7 @@ func (o Options) refuseYearFlags() error {
 const recipeName = "with our recipe"
 
 // measureYear never fails the call. A lock whose year has failed says so in its column.
-func (c *Call) measureYear(ctx context.Context, batch runner.Batch) {
+func (c *Call) measureYear(ctx context.Context, batch runner.Batch, meter *meter) {
 	p := c.year
 	if p == nil || p.bubble == nil {
 		return
@@ -93,6 +94,8 @@ func (c *Call) measureYear(ctx context.Context, batch runner.Batch) {
 		p.bubble = batch.Around
 	}
 	p.processors = min(batch.Jobs, runtime.GOMAXPROCS(0))
+	columns := float64(c.yearColumns())
+	p.show = func(lock string, share float64) { meter.followYear(lock, (float64(len(p.Columns))+share)/columns) }
 	for _, l := range c.locks {
 		col := c.yearOf(ctx, l, l.Text)
 		col.IsSuspect = !c.result.IsSound(c.result.Lock(col.Name))
@@ -156,8 +159,7 @@ func (c *Call) yearOf(ctx context.Context, l *lock, text string) year.Column {
 	p.HasOtherTimeouts = p.HasOtherTimeouts || flags != ""
 	switch {
 	case lab.Scenario.RunsOn(scenario.Simulation):
-		each := func(n int, do func(int) error) error { return cmp.Or(eachNumber(ctx, p.processors, n, do), ctx.Err()) }
-		if err := lab.Measure(&col, p.Assumed, each); err != nil {
+		if err := lab.Measure(&col, p.Assumed, p.passesOf(ctx, col.Name)); err != nil {
 			col.Unmeasured = "its simulation failed: " + err.Error()
 		}
 	case l.System.OneAddress:
@@ -171,6 +173,37 @@ func (c *Call) yearOf(ctx context.Context, l *lock, text string) year.Column {
 		p.downAfters = append(p.downAfters, lab.Lock.Setup.DownAfter)
 	}
 	return col
+}
+
+// passesOf runs the passes of one lock on all processors, and shows how far they have come. The second pass is the
+// longest.
+func (p *yearPlan) passesOf(ctx context.Context, lock string) year.Each {
+	shares := []float64{0, 0.1, 0.8, 0.9, 0.95, 1}
+	return func(n int, do func(int) error) error {
+		from, to := shares[0], shares[1]
+		shares = shares[1:]
+		err := eachNumber(ctx, p.processors, n, func(i int) error {
+			p.show(lock, from+(to-from)*float64(i)/float64(n))
+			return do(i)
+		})
+		return cmp.Or(err, ctx.Err())
+	}
+}
+
+func (c *Call) yearColumns() int {
+	if c.withoutRecipe() != nil {
+		return len(c.locks) + 1
+	}
+	return len(c.locks)
+}
+
+// expectedYear is a first guess for the meter.
+func (c *Call) expectedYear() time.Duration {
+	const eachColumn = 4 * time.Second
+	if c.year == nil || c.year.bubble == nil || !slices.ContainsFunc(c.locks, func(l *lock) bool { return !l.External() }) {
+		return 0
+	}
+	return eachColumn * time.Duration(c.yearColumns())
 }
 
 // flagsFor returns the flags that would give a lock of the call the timeouts of another column.

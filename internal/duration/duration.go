@@ -1,4 +1,4 @@
-// Package duration has the formats in which lockchaos prints a length of time.
+// Package duration has the formats in which lockchaos prints a length of time, and reads a rate.
 package duration
 
 import (

@@ -1,14 +1,13 @@
 package law
 
 import (
-	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"lockchaos/internal/duration"
 	"lockchaos/odds/internal/measured"
 )
 
@@ -110,20 +109,5 @@ func IsFile(text string) bool {
 	return err != nil && !quantiles && !slices.Contains([]string{"lognormal", "weibull", "exponential", "uniform"}, name)
 }
 
-// units are the seconds in each unit of a rate.
-var units = []struct {
-	name    string
-	seconds float64
-}{{"s", 1}, {"min", 60}, {"h", 3600}, {"day", 86400}, {"week", 7 * 86400}, {"year", 365 * 86400}}
-
 // ParseRate reads a rate like 6/h and returns it per second.
-func ParseRate(text string) (float64, error) {
-	number, unit, _ := strings.Cut(text, "/")
-	n, err := strconv.ParseFloat(number, 64)
-	for _, u := range units {
-		if err == nil && u.name == unit && n > 0 && !math.IsInf(n, 0) {
-			return n / u.seconds, nil
-		}
-	}
-	return 0, errors.New("expected a rate like 6/h; the units are s, min, h, day, week and year")
-}
+func ParseRate(text string) (float64, error) { return duration.ParseRate(text) }

@@ -1,58 +1,148 @@
 package answer
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/document"
 	"lockchaos/internal/duration"
-	"lockchaos/internal/plural"
 )
 
 // This file words a hammer that still runs.
 
+// Progress says how far a call has come.
+type Progress struct {
+	// Share is from 0 to 1. Left is 0 as long as it is unknown.
+	Share float64
+	Left  time.Duration
+	// Doing names the current fault or step, or is "".
+	Doing string
+	// Runs has the runs that are under way, by the index of their row.
+	Runs map[int]Glimpse
+}
+
+// Glimpse is what the workers of a run have been told so far. Only the count at its end is a verdict.
+type Glimpse struct {
+	// Broke has each kind of fault that has begun, and whether a holder has written after the next one had the lock.
+	// The key "" stands for the time before any fault.
+	Broke map[string]bool
+	// Added counts the accepted writes, and Value is the highest value among them.
+	Added, Value int64
+}
+
+func about(d time.Duration) string {
+	switch {
+	case d < 15*time.Second:
+		return duration.Exact(max(time.Second, d.Round(time.Second)))
+	case d < 2*time.Minute:
+		return duration.Exact(d.Round(5 * time.Second))
+	}
+	return duration.Long(d + time.Second)
+}
+
 // Takes says how long a hammer will take.
-func Takes(expected time.Duration) string {
-	if expected < 2*time.Minute {
-		return "This test takes about " + duration.Exact(expected.Round(5*time.Second)) + "."
+func Takes(expected time.Duration) string { return "This test takes about " + about(expected) + "." }
+
+// Line is for a log.
+func (p Progress) Line() string {
+	words := fmt.Sprintf("%d %% done", int(100*p.Share))
+	if p.Left > 0 {
+		words += ", about " + about(p.Left) + " left"
 	}
-	return "This test takes about " + duration.Exact(expected.Round(time.Minute)) + "."
+	return joined(words+".", p.Doing)
 }
 
-// Progress is one line for a log. The current round has some runs, of which some have begun. fault may be "".
-func Progress(r *tally.Result, begun, runs int, running time.Duration, fault string) string {
-	words := fmt.Sprintf("round %d has begun %d of its %s", r.Rounds+1, begun, plural.Count(runs, "run"))
-	if r.IsRandom() {
-		words = roundsDone(r)
+// SoFar returns the table of a call that still runs, and a bar. It leaves out what does not fit a terminal.
+func SoFar(r *tally.Result, p Progress, columns, rows int) string {
+	const barWide = 24
+	t := tableOf(r)
+	t.running = &p
+	var text strings.Builder
+	d := document.Document{Blocks: one(t.grid("Two holders so far?", t.runningFaults(), t.runningData()))}
+	_ = d.Terminal(&text, document.Screen, columns-1) // a Builder takes everything
+	filled := int(barWide * p.Share)
+	doing := p.Doing
+	p.Doing = ""
+	lines := strings.Split(text.String(), "\n")
+	lines = append(lines, "["+strings.Repeat("#", filled)+strings.Repeat("-", barWide-filled)+"] "+p.Line(), joined(doing, "Ctrl-C ends the test."))
+	text.Reset()
+	for _, line := range lines[max(0, len(lines)-max(2, rows-1)):] {
+		letters := []rune(line)
+		text.WriteString(string(letters[:min(len(letters), columns-1)]) + "\n")
 	}
-	return joined(fmt.Sprintf("after %s: %s.", duration.Exact(running.Truncate(time.Second)), words), onFault(fault), r.Sums())
+	return text.String()
 }
 
-func onFault(noun string) string {
-	if noun == "" {
-		return ""
+// The cells of a test that still runs. They are as wide as the later ones, so that the table stands still.
+var (
+	waitingCell = cell{Text: "          ."}
+	notYetCell  = cell{Text: "not so far"}
+)
+
+func (t table) glimpses(l *tally.Lock) (all []Glimpse) {
+	for _, row := range l.Rows {
+		all = append(all, t.running.Runs[slices.Index(t.r.Rows, row)])
 	}
-	return "Fault: " + noun + "."
+	return all
 }
 
-// SoFar returns the counts of a call that still runs, cut to the width of a terminal. expected may be 0, and fault "".
-func SoFar(r *tally.Result, expected, running time.Duration, fault string, room int) string {
-	t, takes, rounds := tableOf(r), "Ctrl-C ends the test.", ""
-	if expected > 0 {
-		takes = Takes(expected) + " Ctrl-C ends it."
+func (t table) runningFaults() []line {
+	switch {
+	case t.r.IsRandom() && t.r.Rounds > 0:
+		return t.causes()
+	case len(t.r.Kinds()) > 0:
+		return t.kindLines(t.runningCell)
 	}
-	if r.IsRandom() {
-		rounds = roundsDone(r) + "."
+	return []line{t.line(1, "for any cause", func(l *tally.Lock) cell {
+		hasBroken := func(g Glimpse) bool { return g.Broke[""] || g.Broke[plan.Random.Name] }
+		if hadTwoHolders(l) || slices.ContainsFunc(t.glimpses(l), hasBroken) {
+			return cell{Text: "yes", Tone: bad}
+		}
+		return notYetCell
+	})}
+}
+
+func (t table) runningCell(l *tally.Lock, k *plan.Kind) cell {
+	hasBegun, hasBroken := len(l.Cell(k)) > 0, false
+	for _, g := range t.glimpses(l) {
+		broke, isKnown := g.Broke[k.Name]
+		hasBegun = hasBegun || isKnown
+		hasBroken = hasBroken || broke
 	}
-	now := joined(fmt.Sprintf("Running for %s.", duration.Exact(running.Truncate(time.Second))), rounds, onFault(fault))
-	var text, cut strings.Builder
-	d := document.Document{Blocks: append(document.Paragraphs(document.Aside, takes, now), t.grid("", t.counts()))}
-	_ = d.Terminal(&text, document.Screen, room-1) // a Builder takes everything
-	for line := range strings.Lines(text.String()) {
-		letters := []rune(strings.TrimSuffix(line, "\n"))
-		cut.WriteString(string(letters[:min(len(letters), room-1)]) + "\n")
+	hasOwnLease := k == plan.LaggingCrash && t.r.Settings.LaggingTTL != t.r.Settings.TTL
+	switch {
+	case !l.Applies(k), hasOwnLease && l.Cell(k).Worst() == tally.Broke:
+		return t.faultCell(l, k)
+	case l.Cell(k).Worst() == tally.Broke, hasBroken && !hasOwnLease:
+		return cell{Text: string(tally.Broke), Tone: bad}
+	case hasBegun:
+		return notYetCell
 	}
-	return cut.String()
+	return waitingCell
+}
+
+func (t table) runningData() []line {
+	all := []line{{Label: "Wrong data so far?"}}
+	for _, like := range t.guards() {
+		all = append(all, t.line(1, withGuard(like), func(l *tally.Lock) cell {
+			i := slices.IndexFunc(l.Rows, func(row *tally.Row) bool { return row.Label == like.Label })
+			if i < 0 {
+				return cell{Text: absent}
+			}
+			row, g := l.Rows[i], t.glimpses(l)[i]
+			switch {
+			case row.Wrong != nil, t.r.Settings.IsCounter() && g.Value < g.Added:
+				return cell{Text: "yes", Tone: bad}
+			case cmp.Or(row.Added, g.Added) == 0:
+				return waitingCell
+			}
+			return notYetCell
+		}))
+	}
+	return all
 }

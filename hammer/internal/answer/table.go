@@ -58,6 +58,8 @@ type table struct {
 	locks []*tally.Lock
 	// hidesOutages is set if the cells say only whether two workers had the lock.
 	hidesOutages bool
+	// running is nil unless the test still runs.
+	running *Progress
 }
 
 func tableOf(r *tally.Result) table { return table{r: r, locks: r.Locks()} }
@@ -104,7 +106,7 @@ func (t table) corner() string {
 func (t table) line(depth int, label string, of func(*tally.Lock) cell) line {
 	l := line{Depth: depth, Label: label}
 	for _, lock := range t.locks {
-		if lock.HasRun() {
+		if lock.HasRun() || t.running != nil {
 			l.Cells = append(l.Cells, of(lock))
 		} else {
 			l.Cells = append(l.Cells, untestedCell)
@@ -381,26 +383,4 @@ func (t table) outages() []line {
 		}
 		return c
 	})
-}
-
-// counts has the accepted writes so far.
-func (t table) counts() (all []line) {
-	for _, g := range t.guards() {
-		numbers := func(label string, of func(*tally.Row) int64) {
-			l := line{Label: label + " " + withGuard(g), Cells: make([]cell, len(t.locks))}
-			for i, lock := range t.locks {
-				if k := slices.IndexFunc(lock.Rows, func(row *tally.Row) bool { return row.Label == g.Label }); k >= 0 {
-					l.Cells[i].Text = fmt.Sprint(of(lock.Rows[k]))
-				}
-			}
-			all = append(all, l)
-		}
-		numbers(capital(writes(t.r)), func(row *tally.Row) int64 { return row.Added })
-		if g.Guarded {
-			numbers("Refusals", func(row *tally.Row) int64 { return int64(row.Refused) })
-		} else if t.r.Settings.IsCounter() {
-			numbers("The counter", func(row *tally.Row) int64 { return row.Value })
-		}
-	}
-	return all
 }

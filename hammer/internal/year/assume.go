@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/internal/duration"
 	"lockchaos/internal/input"
 	"lockchaos/internal/nearest"
-	"lockchaos/odds/law"
 )
 
 // Length is that of a year, as in a rate.
@@ -135,7 +135,7 @@ func Assume(texts []string) (all []Assumption, jobs float64, err error) {
 }
 
 func readJobs(text string) (float64, error) {
-	jobs, err := law.ParseRate(text)
+	jobs, err := duration.ParseRate(text)
 	if err == nil && (jobs < fewestJobs || jobs > mostJobs) {
 		err = errors.New("expected 1/h to 1000/s")
 	}
@@ -171,10 +171,10 @@ func (a *Assumption) read(text string) error {
 // readRate also takes zero, with or without a unit. It returns the number in a year.
 func readRate(text string) (float64, error) {
 	if number, unit, _ := strings.Cut(text, "/"); number == "0" {
-		_, err := law.ParseRate("1/" + cmp.Or(unit, "year"))
+		_, err := duration.ParseRate("1/" + cmp.Or(unit, "year"))
 		return 0, err
 	}
-	rate, err := law.ParseRate(text)
+	rate, err := duration.ParseRate(text)
 	return rate * Length.Seconds(), err
 }
 

@@ -1,0 +1,35 @@
+package hammer
+
+import "time"
+
+// estimate corrects the planned time of a call by the pace that it has had.
+type estimate struct {
+	// planned is the time of all work by the plan, and done the part of it that is over. In the simulation, both
+	// are virtual.
+	planned, done time.Duration
+	isSimulated   bool
+	// after is the time of the steps that follow.
+	after        time.Duration
+	began, moved time.Time
+}
+
+func (e *estimate) advance(done time.Duration, now time.Time) {
+	if done > e.done {
+		e.done, e.moved = done, now
+	}
+	e.planned = max(e.planned, e.done)
+}
+
+// left returns 0 if the pace is still unknown. Work that has stood still is likely to do so for as long again.
+func (e *estimate) left(now time.Time) time.Duration {
+	const trust = 10 * time.Second // the plan weighs as much as that much experience
+	elapsed := now.Sub(e.began)
+	pace := max(1, (elapsed+trust).Seconds()/(e.done+trust).Seconds())
+	if e.isSimulated {
+		if e.done == 0 {
+			return 0
+		}
+		pace = elapsed.Seconds() / e.done.Seconds()
+	}
+	return max(time.Duration(pace*float64(e.planned-e.done)), now.Sub(e.moved), time.Second) + e.after
+}
