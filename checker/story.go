@@ -12,6 +12,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
+	"lockchaos/internal/targets"
 	"lockchaos/internal/tolerance"
 	"lockchaos/workloads/workload"
 )
@@ -107,7 +108,7 @@ func (j *judge) tellCause(g1, g2 *facts.Grant, cause string, lost *facts.Tenure)
 func (j *judge) strike(f *facts.Fault) string {
 	whom := ""
 	if len(f.Targets) > 0 {
-		whom = " on " + strings.Join(f.Targets, ", ")
+		whom = " on " + targets.Words(f.Targets)
 	}
 	return fmt.Sprintf("fault %s%s at %s", f.Name, whom, j.at(f.Struck))
 }

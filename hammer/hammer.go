@@ -209,11 +209,11 @@ func (c *Call) Write(w io.Writer, format, dir string, columns int) error {
 	case "json":
 		return json.NewEncoder(w).Encode(c.result)
 	case "html":
-		return answer.Of(c.result, answer.Place{Runs: cmp.Or(c.Dir, dir)}).HTML(w)
+		return answer.Page(c.result, cmp.Or(c.Dir, dir)).HTML(w)
 	case "terminal", "verbose":
-		return answer.Of(c.result, answer.Place{Page: filepath.Join(dir, Page)}).Write(w, format, min(cmp.Or(columns, widest), widest))
+		return answer.Of(c.result, filepath.Join(dir, Page)).Write(w, format, min(cmp.Or(columns, widest), widest))
 	}
-	return answer.Of(c.result, answer.Place{}).Write(w, format, 0)
+	return answer.Review(c.result).Write(w, format, 0)
 }
 
 // Describe returns the hammer in the shape of all results, with a check for each lock and guard, and for each mistake.

@@ -137,7 +137,7 @@ type Figure struct {
 	IsWide bool
 }
 
-// Picture has an SVG element, in which the caller has escaped each text.
+// Picture has an SVG element or other markup, in which the caller has escaped each text.
 type Picture struct{ Title, SVG, Caption string }
 
 // Details are blocks that the formats show from a depth on. Summary is their heading, or "".
@@ -147,6 +147,8 @@ type Details struct {
 	Blocks      []Block
 	// IsFolded is set if a page hides the blocks until the reader asks for them.
 	IsFolded bool
+	// Class names a style of the document's CSS. With it, a page keeps the blocks together even without a summary.
+	Class string
 }
 
 func (p Paragraph) isEmpty() bool { return p.Text == "" }
@@ -194,7 +196,7 @@ func shown(blocks []Block, depth Depth) (all []Block) {
 		}
 		switch {
 		case b.isEmpty(), isFigure && depth < Page, d.From > depth:
-		case isDetails && d.Summary == "":
+		case isDetails && d.Summary == "" && (d.Class == "" || depth < Page):
 			all = append(all, d.Blocks...)
 		default:
 			all = append(all, b)

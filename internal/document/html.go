@@ -190,14 +190,17 @@ func (p *page) figure(f Figure) {
 }
 
 func (p *page) details(d Details, level int) {
-	id := ""
+	attributes := ""
 	if d.ID != "" {
-		id = ` id="` + safe(d.ID) + `"`
+		attributes = ` id="` + safe(d.ID) + `"`
+	}
+	if d.Class != "" {
+		attributes += ` class="` + safe(d.Class) + `"`
 	}
 	if d.IsFolded { // a link opens them, because its target lies inside
-		p.WriteString("<details>" + element("summary", "", safe(d.Summary)) + "<section" + id + ">\n")
+		p.WriteString("<details>" + element("summary", "", safe(d.Summary)) + "<section" + attributes + ">\n")
 	} else {
-		p.WriteString("<section" + id + ">" + element(fmt.Sprint("h", level), "", safe(d.Summary)) + "\n")
+		p.WriteString("<section" + attributes + ">" + element(fmt.Sprint("h", level), "", safe(d.Summary)) + "\n")
 	}
 	p.blocks(d.Blocks, level+1)
 	if p.linked[d.ID] {

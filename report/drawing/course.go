@@ -1,7 +1,9 @@
 package drawing
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -10,7 +12,8 @@ import (
 	"lockchaos/report/clean"
 )
 
-// Course is a stack of panels over one axis of time, with bands behind them. Its times are seconds.
+// Course is a stack of panels over one axis of time, with bands behind them. The names of the bands and of the stops
+// stand above the panels, so that they cover nothing. Its times are seconds.
 type Course struct {
 	Title, Remark string
 	Width         float64
@@ -54,16 +57,18 @@ const MoreColoursCSS = `.pic .k9{fill:#0072b2}.pic .k10{fill:#a6761d}.pic .k11{f
 
 // CourseCSS has the classes that a course needs besides those of CSS.
 const CourseCSS = `.pic .k0{fill:#e69f00}.pic .k1{fill:#56b4e9}.pic .k2{fill:#d55e00}.pic .k3{fill:#cc79a7}.pic .k4{fill:#009e73}` +
-	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}.pic .shade{opacity:.2}` +
+	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}.pic .shade{opacity:.2}.pic .faint{opacity:.07}` +
 	`.pic .line{stroke:var(--ink);stroke-width:1.5;fill:none;stroke-linejoin:round}.pic .dashed{stroke:var(--mute);stroke-dasharray:4 3}` +
-	`.pic .hold0{fill:var(--h0)}.pic .hold1{fill:var(--bad)}.pic .stop{stroke:var(--ink);stroke-width:2}`
+	`.pic .hold0{fill:var(--mute)}.pic .hold1{fill:var(--bad)}.pic .stop{stroke:var(--ink);stroke-width:1;stroke-dasharray:3 2}` +
+	`.pic .band-name{font-size:11px}.pic .refusal{stroke:var(--ink);stroke-width:1.5}`
 
 // The dimensions of a course, in pixels.
 const (
 	courseLeft  = 58.0
 	courseRight = 16.0
 	titleTall   = 24.0
-	stripTall   = 6.0
+	labelTall   = 19.0
+	stripTall   = 3.0
 	panelGap    = 16.0
 	timesTall   = 22.0
 )
@@ -136,8 +141,61 @@ func (p Panel) gap() float64 {
 	return panelGap
 }
 
+// place is where the name of some bands or of a stop stands. right is the end of the name, or of its last band.
+type place struct {
+	row         int
+	left, right float64
+}
+
+// places gives each name the lowest row that has room for it. A name stands once, at its first band.
+func (k Course) places() (of map[string]place, rows int) {
+	wideOf := func(name string) float64 { return textWidth(k.shortened(name)) + 4 }
+	var named []Span // in pixels
+	for _, b := range k.Bands {
+		named = append(named, Span{Name: b.Name, From: k.x(b.From), To: k.x(b.To)})
+	}
+	for _, p := range k.Panels {
+		for _, s := range p.Stops { // its name ends at its line, because what follows a stop matters most
+			named = append(named, Span{Name: s.Name, From: k.x(s.From) - wideOf(s.Name), To: k.x(s.From)})
+		}
+	}
+	slices.SortStableFunc(named, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
+	of = map[string]place{}
+	var ends []float64 // of each row
+	for i, b := range named {
+		if _, isPlaced := of[b.Name]; isPlaced {
+			continue
+		}
+		left := max(0, min(b.From, k.Width-wideOf(b.Name)))
+		at := place{left: left, right: left + wideOf(b.Name)}
+		for _, later := range named[i:] {
+			if later.Name == b.Name {
+				at.right = max(at.right, later.To)
+			}
+		}
+		if at.row = slices.IndexFunc(ends, func(end float64) bool { return end+2 <= at.left }); at.row < 0 {
+			at.row, ends = len(ends), append(ends, 0)
+		}
+		of[b.Name], ends[at.row] = at, at.right
+	}
+	return of, len(ends)
+}
+
+func (k Course) shortened(name string) string {
+	return clean.Line(name, min(maxLetters, int(k.Width/textWidth("x"))-1))
+}
+
+// top returns the room above the panels.
+func (k Course) top() float64 {
+	_, rows := k.places()
+	if k.Title+k.Remark == "" {
+		return labelTall * float64(rows)
+	}
+	return titleTall + labelTall*float64(rows)
+}
+
 func (k Course) height() float64 {
-	tall := titleTall + stripTall + timesTall
+	tall := k.top() + timesTall
 	for _, p := range k.Panels {
 		tall += p.gap() + p.Height
 	}
@@ -157,14 +215,10 @@ func share(v, least, most float64) float64 {
 }
 
 func (k Course) draw(c *canvas) {
-	top, bottom := titleTall+stripTall, k.height()-timesTall
+	top, bottom := k.top(), k.height()-timesTall
 	c.text(courseLeft, 16, "name", k.Title)
 	c.text(k.x(k.To), 16, "end", k.Remark)
-	for _, b := range k.Bands {
-		x, wide := k.x(b.From), max(k.x(b.To)-k.x(b.From), 2.5)
-		c.tag("rect", "x", x, "y", titleTall, "width", wide, "height", stripTall, "class", fmt.Sprintf("k%d", b.Colour))
-		c.titled(b.Name, "rect", "x", x, "y", top, "width", wide, "height", bottom-top, "class", fmt.Sprintf("k%d shade", b.Colour))
-	}
+	k.drawBands(c, top, bottom)
 	unit, name := 1.0, "s"
 	if k.To > (10 * time.Minute).Seconds() {
 		unit, name = 60, "min"
@@ -177,6 +231,28 @@ func (k Course) draw(c *canvas) {
 		top += p.gap()
 		k.drawPanel(c, p, top)
 		top += p.Height
+	}
+}
+
+// drawBands lets each band and each stop reach up to the row of its name.
+func (k Course) drawBands(c *canvas, top, bottom float64) {
+	places, _ := k.places()
+	below := func(name string) float64 { return top - labelTall*float64(places[name].row) - stripTall }
+	for _, b := range k.Bands {
+		x, y, wide := k.x(b.From), below(b.Name), max(k.x(b.To)-k.x(b.From), 2.5)
+		c.tag("rect", "x", x, "y", y, "width", wide, "height", stripTall, "class", fmt.Sprintf("k%d", b.Colour))
+		c.tag("rect", "x", x, "y", y, "width", wide, "height", top-y, "class", fmt.Sprintf("k%d faint", b.Colour))
+		c.titled(b.Name, "rect", "x", x, "y", top, "width", wide, "height", bottom-top, "class", fmt.Sprintf("k%d shade", b.Colour))
+	}
+	end := top
+	for _, p := range k.Panels {
+		end += p.gap() + p.Height
+		for _, s := range p.Stops {
+			c.tag("path", "d", fmt.Sprintf("M%s %sV%s", px(k.x(s.From)), px(below(s.Name)), px(end)), "class", "stop")
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(places)) {
+		c.text(places[name].left, below(name)-3, "band-name", k.shortened(name))
 	}
 }
 
@@ -233,7 +309,7 @@ func (k Course) drawPanel(c *canvas, p Panel, top float64) {
 		c.tag("circle", "cx", k.x(m[0]), "cy", y(m[1]), "r", 4.0, "class", "harm")
 	}
 	for _, m := range p.Crosses {
-		c.tag("path", "d", fmt.Sprintf("M%s %sl7 7m0-7l-7 7", px(k.x(m[0])-3.5), px(y(m[1])-7)), "class", "cross")
+		c.tag("path", "d", fmt.Sprintf("M%s %sl7 7m0-7l-7 7", px(k.x(m[0])-3.5), px(y(m[1])-7)), "class", "refusal")
 	}
 	var taken [2]float64 // the right end of the last label in each of two lines
 	for _, l := range p.Labels {
@@ -242,10 +318,6 @@ func (k Course) drawPanel(c *canvas, p Panel, top float64) {
 			taken[line] = x + half
 			c.text(x, max(y(l.Value)-10, top+21)-12*float64(line), "halo mid", l.Text)
 		}
-	}
-	for _, s := range p.Stops {
-		c.tag("path", "d", fmt.Sprintf("M%s %sv%s", px(k.x(s.From)), px(top-2), px(p.Height+4)), "class", "stop")
-		c.text(min(k.x(s.From)+5, k.Width-textWidth(s.Name)), top+p.Height-5, "halo", s.Name)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
+	"lockchaos/internal/targets"
 	"lockchaos/report"
 	"lockchaos/report/drawing"
 	"lockchaos/workloads/workload"
@@ -144,7 +145,7 @@ func trust(t *report.RunSummary) []string {
 		if f.Proved {
 			proof = "proof: " + strings.Join(f.Proof, "; ")
 		}
-		all = append(all, fmt.Sprintf("%s of %s, %s to %s; %s.", f.Name, strings.Join(f.Targets, ", "), drawing.Time(f.From), drawing.Time(f.To), proof))
+		all = append(all, fmt.Sprintf("%s of %s, %s to %s; %s.", f.Name, targets.Words(f.Targets), drawing.Time(f.From), drawing.Time(f.To), proof))
 	}
 	return all
 }

@@ -1,4 +1,4 @@
-// Package answer words the result of a hammer. It judges nothing. Of has all that hammer says.
+// Package answer words the result of a hammer. It judges nothing. Of, Review and Page have all that hammer says.
 package answer
 
 import (
@@ -9,57 +9,77 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/document"
 	"lockchaos/internal/duration"
-	"lockchaos/internal/plural"
 	"lockchaos/internal/versions"
-	"lockchaos/report/drawing"
 )
 
-// Place says where the reader finds more. Each field may be "".
-type Place struct {
-	// Page is the path of the page, for a terminal. Runs is the folder from which a page takes its evidence.
-	Page, Runs string
+// Of returns the answer for a terminal, where the end is what stays in sight. page is the path of the page.
+func Of(r *tally.Result, page string) document.Document {
+	t := tableOf(r)
+	return document.Document{Blocks: slices.Concat(
+		t.findings(page),
+		t.decision(),
+		one(document.Code{Label: "page", Text: page}),
+		one(document.Code{Label: "repeat", Text: r.Command}),
+		t.appendix(),
+	)}
 }
 
-// Of turns the result of a call into the document that the user reads.
-func Of(r *tally.Result, place Place) document.Document {
+// Review returns the answer for a pull request or a wiki, which are read from the top.
+func Review(r *tally.Result) document.Document {
 	t := tableOf(r)
-	aside := func(texts ...string) []document.Block { return document.Paragraphs(document.Aside, texts...) }
-	from := func(depth document.Depth, summary string, blocks ...[]document.Block) []document.Block {
-		return one(document.Details{From: depth, Summary: summary, Blocks: slices.Concat(blocks...)})
-	}
-	blocks := slices.Concat(
-		document.Paragraphs(document.Usual, heading(r)),
+	return document.Document{Title: t.title(), Blocks: slices.Concat(
+		t.decision(),
+		t.findings(""),
+		one(document.Code{Label: "repeat", Text: r.Command}),
+		t.appendix(),
+	)}
+}
+
+// findings has the two tables, with what a reader needs to read them.
+func (t table) findings(page string) []document.Block {
+	return slices.Concat(
+		document.Paragraphs(document.Usual, heading(t.r)),
 		one(t.whatBreaks()),
 		aside(t.shortLegend(), t.onPorcupine()),
-		aside(slices.Concat(t.untested(true), t.inconclusive(), notes(r))...),
-		t.journal(),
-		one(document.List{Title: "Each cause has a file beside the page, for chaos replay:", Items: document.Items(t.files()...)}),
-		one(document.Code{Label: "shrink", Text: t.shrinkCommand(place.Page)}),
-		aside(t.shortReach()),
-		t.onExplore(),
+		t.remarks(page),
 		t.yearTable(),
 		t.yearTerms(),
-		t.decision(),
-		one(document.Code{Label: "page", Text: place.Page}),
-		one(document.Code{Label: "repeat", Text: r.Command}),
-		from(document.Comment, "These settings decide cells",
+	)
+}
+
+// remarks has the limits of the first table, and the next steps.
+func (t table) remarks(page string) []document.Block {
+	return slices.Concat(
+		aside(slices.Concat(t.untested(true), t.inconclusive(), notes(t.r))...),
+		t.journal(),
+		one(document.List{Title: "Each cause has a file beside the page, for chaos replay:", Items: document.Items(t.files()...)}),
+		one(document.Code{Label: "shrink", Text: t.shrinkCommand(page)}),
+		aside(t.shortReach()),
+		t.onExplore(),
+	)
+}
+
+func (t table) appendix() []document.Block {
+	return slices.Concat(
+		folded(document.Comment, "These settings decide cells",
 			one(document.List{Items: document.Items(t.conditions()...)}), aside(strings.TrimPrefix(t.reach(), t.shortReach()))),
-		from(document.Comment, "Settings and versions", one(document.List{Items: document.Items(t.settings()...)})),
-		from(document.Full, "The sum of the year", t.yearSum()),
-		from(document.Full, "What else the test shows",
-			document.Paragraphs(document.Usual, slices.Concat(t.onStuckFences(), t.onSettings(), t.onLostReleases(), t.untested(false), []string{firstIncident(r)})...),
+		folded(document.Comment, "Settings and versions", one(document.List{Items: document.Items(t.settings()...)})),
+		folded(document.Full, "The sum of the year", t.yearSum()),
+		folded(document.Full, "What else the test shows",
+			document.Paragraphs(document.Usual, slices.Concat(t.onStuckFences(), t.onSettings(), t.onLostReleases(), t.untested(false), []string{firstIncident(t.r)})...),
 			one(t.grid("Longest outage", t.outages())),
 			one(t.grid("Porcupine: is it linearizable?", t.verdicts())),
 			t.eachWorker(),
 		),
-		from(document.Full, "The words of the table", one(document.List{Items: document.Items(t.meanings()...)})),
-		from(document.Page, "The whole test", t.plots(), t.counted()),
-		from(document.Page, "The evidence for each cell", t.evidence(place.Runs)),
-		from(document.Page, "How this was measured", aside(t.method()...)),
+		folded(document.Full, "The words of the table", one(document.List{Items: document.Items(t.meanings()...)})),
 	)
-	title := "Workers hammer " + plural.List(names(t.locks, func(*tally.Lock) bool { return true }), "and")
-	return document.Document{Title: title, Blocks: blocks, CSS: drawing.CSS + drawing.CourseCSS + drawing.MoreColoursCSS}
 }
+
+func folded(from document.Depth, summary string, blocks ...[]document.Block) []document.Block {
+	return one(document.Details{From: from, Summary: summary, IsFolded: true, Blocks: slices.Concat(blocks...)})
+}
+
+func aside(texts ...string) []document.Block { return document.Paragraphs(document.Aside, texts...) }
 
 func one(b document.Block) []document.Block { return []document.Block{b} }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"lockchaos/checker/oracle"
 	"lockchaos/hammer/internal/plan"
@@ -17,7 +18,6 @@ import (
 	"lockchaos/internal/lazy"
 	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
-	"lockchaos/report/drawing"
 )
 
 // This file writes the evidence for the table. For a cell, it shows one try from the saved run.
@@ -41,7 +41,7 @@ func (t table) evidence(dir string) []document.Block {
 		w, column := &witness{table: t, lock: l, dir: dir}, slices.Index(t.locks, l)
 		for _, x := range lines {
 			c := x.Cells[column]
-			section := document.Details{ID: t.idOf(column, c), Summary: fmt.Sprintf("%s, %s: %s", l.Name, x.Label, joined(c.Text, c.Count)), Blocks: w.blocksOf(c)}
+			section := document.Details{ID: t.idOf(column, c), Summary: fmt.Sprintf("%s, %s: %s", l.Name, x.Label, joined(c.Text, c.Count)), IsFolded: true, Blocks: w.blocksOf(c)}
 			mu.Lock()
 			if _, isKnown := sections[section.ID]; !isKnown {
 				sections[section.ID] = section
@@ -50,8 +50,7 @@ func (t table) evidence(dir string) []document.Block {
 		}
 		return nil
 	})
-	all := document.Paragraphs(document.Aside, "Each cell of the table links to its section here. w1, w2, … are workers, and n1, n2, … are servers. "+
-		"In a timeline, a bar is a hold, and is red if it overlaps another. The fault is shaded. A red ring is a wrong write, and a green cross a refused read or write.")
+	all := aside("Each cell of the table links to its section here. w1, w2, … are workers, n1, n2, … servers, and s1, s2, … Sentinels.")
 	for _, x := range lines {
 		for column, c := range x.Cells {
 			all = append(all, sections[t.idOf(column, c)])
@@ -69,7 +68,7 @@ func (w *witness) ofMistakes() (all []document.Block) {
 	for _, m := range w.lock.Mistakes() {
 		saved := w.lock.Evidence(m.Name)
 		story := document.Paragraphs(document.Usual, cmp.Or(saved.Story, m.Words+"."), w.onReplay(cmp.Or(saved.File, saved.Run, m.Run)))
-		all = append(all, document.Details{Summary: w.lock.Name + ", the bug " + m.Name, Blocks: append(story, w.repeat(nil)...)})
+		all = append(all, document.Details{Summary: w.lock.Name + ", the bug " + m.Name, IsFolded: true, Blocks: append(story, w.repeat(nil)...)})
 	}
 	return all
 }
@@ -181,20 +180,8 @@ func (w *witness) ofGuard(row *tally.Row) []document.Block {
 	return slices.Concat(w.told(about, e), w.repeat(nil))
 }
 
-// told has the story of an exhibit, its pictures, and its faults.
+// told has the story of an exhibit, its picture, and its faults.
 func (w *witness) told(about string, e *tally.Exhibit) []document.Block {
-	var figure document.Figure
-	if len(e.Timeline.Lanes) > 0 {
-		course := timeline(w.r, e)
-		picture := document.Picture{Title: "Timeline", SVG: course.SVG()}
-		if e.Bands != nil {
-			picture.SVG += drawing.Legend(course.Bands, lineWide)
-		}
-		figure.Pictures = append(figure.Pictures, picture)
-	}
-	if e.Calls != nil {
-		figure.Pictures = append(figure.Pictures, porcupinePicture(e))
-	}
 	run := "The saved runs lack this try, so the page has only what the result keeps of it."
 	if e.Run != "" {
 		run = w.onReplay(e.Run)
@@ -205,10 +192,32 @@ func (w *witness) told(about string, e *tally.Exhibit) []document.Block {
 	return []document.Block{
 		document.Paragraph{Text: about, Style: document.Aside},
 		document.Paragraph{Text: e.Story},
-		figure,
+		timeline(w.r, e),
+		document.Paragraph{Text: onClash(e)},
 		document.List{Title: "How the fault was made and proved:", Items: document.Items(e.Faults...), Style: document.Aside},
 		document.Paragraph{Text: run, Style: document.Aside},
 	}
+}
+
+// onClash says what Porcupine has found for two holders, or returns "".
+func onClash(e *tally.Exhibit) string {
+	calls := slices.SortedStableFunc(slices.Values(e.Calls), func(a, b oracle.HolderCall) int { return cmp.Compare(a.To, b.To) })
+	i := slices.IndexFunc(calls, func(c oracle.HolderCall) bool { return c.Step == 0 })
+	if i < 0 {
+		return ""
+	}
+	var others []string
+	for _, c := range calls {
+		if c.Locks && c.Worker != calls[i].Worker {
+			others = append(others, c.Worker)
+		}
+	}
+	hold := "A worker unlocks when it releases the lock, or when its lease ends."
+	if e.Property == oracle.PropertyWork {
+		hold = "A worker unlocks when its last read or write has reached the data, even after its lease."
+	}
+	return fmt.Sprintf("Porcupine found no legal order of the holders' calls: %s locks at %s, before %s unlocks. %s",
+		calls[i].Worker, duration.Exact(calls[i].At.Round(time.Millisecond)), plural.List(others, "or"), hold)
 }
 
 // program is the name under which the user has called chaos.

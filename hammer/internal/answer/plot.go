@@ -1,208 +1,211 @@
 package answer
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
-	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/document"
 	"lockchaos/report/drawing"
 )
 
-// The widths of a plot and of a timeline, in pixels. A phone shows both whole.
+// This file draws what happened over time: the whole test, and the seconds around one incident.
+
+// The widths of a picture, in pixels. A phone gets a narrow one, so that its labels stay legible.
 const (
-	plotWide = 400.0
-	lineWide = 470.0
+	narrow   = 370.0
+	halfWide = 560.0
+	wide     = 1120.0
 )
 
-// scales are the ends of the axes, which all plots of a page share.
-type scales struct{ seconds, count, rate, leastWait, mostWait float64 }
+// The colours of a band. Only an outcome has one.
+const (
+	amber = 0
+	grey  = 5
+	red   = 15
+)
 
-func scalesOf(plots []*tally.Plot) scales {
-	s := scales{count: 1, rate: 1, leastWait: 0.001, mostWait: 1}
-	for _, p := range plots {
-		s.seconds = max(s.seconds, p.Length.Seconds())
-		for _, point := range p.Points {
-			s.count = max(s.count, float64(point.Added()))
-		}
-		for _, point := range rates(p) {
-			s.rate = max(s.rate, point[1])
-		}
-		for _, q := range p.Waits.Quantiles {
-			if q[0] > 0 {
-				s.leastWait, s.mostWait = min(s.leastWait, seconds(q[0], time.Microsecond)), max(s.mostWait, seconds(q[1], time.Microsecond))
-			}
-		}
-	}
-	return s
+func ms(n int64) float64 { return float64(n) / 1000 }
+
+// picture draws a course for a screen, and again for a phone.
+func picture(k drawing.Course) document.Picture {
+	small := k
+	small.Width = narrow
+	return document.Picture{SVG: `<div class="for-screen">` + k.SVG() + `</div><div class="for-phone">` + small.SVG() + "</div>"}
 }
 
-func seconds(n int64, unit time.Duration) float64 { return float64(n) * unit.Seconds() }
-
-// rates returns the accepted writes a second as steps, each of at least a second.
-func rates(p *tally.Plot) (steps [][2]float64) {
-	if p.Step <= 0 {
-		return nil
-	}
-	each := max(int((time.Second+p.Step-1)/p.Step), len(p.Points)/120)
-	var before int64
-	for i := each; i <= len(p.Points); i += each {
-		added := p.Points[i-1].Added()
-		rate := float64(added-before) / seconds(int64(each), p.Step)
-		steps = append(steps, [2]float64{seconds(int64(i-each), p.Step), rate}, [2]float64{seconds(int64(i), p.Step), rate})
-		before = added
-	}
-	return steps
+func faultBand(b tally.Band) drawing.Span {
+	return drawing.Span{Name: tally.KindNamed(b.Kind).Noun, Colour: grey, From: b.From.Seconds(), To: b.To.Seconds()}
 }
 
-// quantile returns the median (0) or the 99th percentile (1) of the waits as steps.
-func quantile(w tally.Waits, which int) (steps [][2]float64) {
-	for i, q := range w.Quantiles {
-		wait := seconds(q[which], time.Microsecond)
-		if q[which] <= 0 {
-			wait = math.NaN()
-		}
-		steps = append(steps, [2]float64{seconds(int64(i), w.Step), wait}, [2]float64{seconds(int64(i+1), w.Step), wait})
+func standstillBand(s tally.Standstill) drawing.Span {
+	name := "no work"
+	if s.Outcome == tally.Stuck {
+		name = "stuck"
 	}
-	return steps
+	return drawing.Span{Name: name, Colour: amber, From: s.From.Seconds(), To: s.To.Seconds()}
 }
 
-// course plots the counter, the rate and the time to get the lock.
-func course(r *tally.Result, row *tally.Row, p *tally.Plot, most scales) drawing.Course {
-	var added, values [][2]float64
+// course plots the value of the resource beside the accepted writes.
+func course(r *tally.Result, row *tally.Row) drawing.Course {
+	p := &row.Plot
+	if row.FirstPlot != nil {
+		p = row.FirstPlot
+	}
+	data := drawing.Panel{Name: dataName(r), Height: 130, Most: 1, Curves: []drawing.Curve{{Dashed: true}, {}}}
 	for i, point := range p.Points {
-		t := min(seconds(int64(i+1), p.Step), p.Length.Seconds())
-		added, values = append(added, [2]float64{t, float64(point.Added())}), append(values, [2]float64{t, float64(point.Value())})
+		t := min(time.Duration(i+1)*p.Step, p.Length).Seconds()
+		data.Curves[0].Points = append(data.Curves[0].Points, [2]float64{t, float64(point.Added())})
+		data.Curves[1].Points = append(data.Curves[1].Points, [2]float64{t, float64(point.Value())})
+		data.Most = max(data.Most, float64(point.Added()), float64(point.Value()))
 	}
-	data := drawing.Panel{Name: dataName(r), Height: 130, Most: most.count, Curves: []drawing.Curve{{Points: added, Dashed: true}, {Points: values}}}
 	for _, w := range p.Wrong {
-		data.Rings = append(data.Rings, [2]float64{seconds(w[0], time.Millisecond), float64(w[1])})
+		data.Rings = append(data.Rings, [2]float64{ms(w[0]), float64(w[1])})
 	}
-	for _, w := range p.Refused {
-		data.Crosses = append(data.Crosses, [2]float64{seconds(w[0], time.Millisecond), float64(w[1])})
+	k := drawing.Course{Width: wide, To: p.Length.Seconds(), Panels: []drawing.Panel{data}}
+	for _, b := range p.Bands {
+		k.Bands = append(k.Bands, faultBand(b))
 	}
 	for _, s := range p.Standstills {
-		data.Labels = append(data.Labels, drawing.Label{Text: string(s.Outcome), Time: (s.From + s.To).Seconds() / 2, Value: valueAt(p, s.From)})
-	}
-	k := drawing.Course{Title: nameOf(row), Width: plotWide, To: most.seconds, Panels: []drawing.Panel{
-		data, {Name: writes(r) + " a second", Height: 46, Most: most.rate, Curves: []drawing.Curve{{Points: rates(p)}}},
-	}}
-	if len(p.Waits.Quantiles) > 0 {
-		k.Panels = append(k.Panels, drawing.Panel{
-			Name: "time to get the lock: median and p99", Height: 76, IsTime: true, Least: most.leastWait, Most: most.mostWait,
-			Curves: []drawing.Curve{{Points: quantile(p.Waits, 1), Dashed: true}, {Points: quantile(p.Waits, 0)}},
-		})
-	}
-	for _, b := range p.Bands {
-		k.Bands = append(k.Bands, spanOf(b))
+		k.Bands = append(k.Bands, standstillBand(s))
 	}
 	return k
 }
 
-func valueAt(p *tally.Plot, t time.Duration) float64 {
-	if p.Step <= 0 || len(p.Points) == 0 {
-		return 0
+// plot shows the whole test of a lock with its first guard, which is usually none.
+func (t table) plot(l *tally.Lock, width float64) document.Figure {
+	row := l.Rows[0]
+	k := course(t.r, row)
+	k.Width = width
+	caption := fmt.Sprintf("%s: %d of %d writes were wrong.", nameOf(row), row.WrongWrites, row.Added)
+	if row.FirstPlot != nil {
+		caption += " The plot has the first round."
 	}
-	return float64(p.Points[max(0, min(int(t/p.Step), len(p.Points)-1))].Added())
+	return document.Figure{Pictures: []document.Picture{picture(k)}, Caption: caption}
 }
 
-// spanOf gives each kind of fault its colour.
-func spanOf(b tally.Band) drawing.Span {
-	colour := max(0, slices.Index(plan.Kinds(), plan.Find(b.Kind)))
-	return drawing.Span{Name: tally.KindNamed(b.Kind).Noun, Colour: colour, From: b.From.Seconds(), To: b.To.Seconds()}
-}
-
-func legend(r *tally.Result) (all []drawing.Span) {
-	for _, k := range r.Kinds() {
-		all = append(all, spanOf(tally.Band{Kind: k.Name}))
-	}
-	return all
-}
-
-func wholePlot(row *tally.Row) *tally.Plot { return &row.Plot }
-func firstPlot(row *tally.Row) *tally.Plot { return row.FirstPlot }
-
-// courses plots some rows, to the scales of all rows.
-func courses(r *tally.Result, rows []*tally.Row, of func(*tally.Row) *tally.Plot) (all []drawing.Course) {
-	var plots []*tally.Plot
-	for _, row := range r.Rows {
-		if of(row) != nil {
-			plots = append(plots, of(row))
-		}
-	}
-	most := scalesOf(plots)
-	for _, row := range rows {
-		if of(row) != nil {
-			all = append(all, course(r, row, of(row), most))
-		}
-	}
-	return all
-}
-
-// plots has a figure for each guard, with the locks side by side.
 func (t table) plots() (all []document.Block) {
-	add := func(of func(*tally.Row) *tally.Plot, caption string) {
-		for _, g := range t.guards() {
-			figure := document.Figure{Caption: caption}
-			for _, k := range courses(t.r, rowsLike(g, t.locks), of) {
-				figure.Pictures = append(figure.Pictures, document.Picture{SVG: k.SVG()})
-			}
-			all = append(all, figure)
+	for _, l := range t.locks {
+		if l.HasRun() {
+			all = append(all, t.plot(l, wide))
 		}
 	}
-	key := plotKey(t.r) + " The time to get the lock runs from a worker's first try to its grant. Its median is solid, and its 99th percentile dashed. All plots have the same scales."
-	if t.r.Rounds > 1 {
-		key += " Each round starts with new servers, and the plots add the rounds up."
-	}
-	all = document.Paragraphs(document.Aside, key)
-	if bands := legend(t.r); bands != nil {
-		all = append(all, document.Figure{Pictures: []document.Picture{{SVG: drawing.Legend(bands, lineWide)}}})
-	}
-	add(wholePlot, "")
-	add(firstPlot, "The whole test has too many faults to draw them. This is its first round.")
-	return all
+	return slices.Concat(aside(plotKey(t.r)), all, t.counted())
 }
 
 // Figure returns the plots of the first lock as a complete SVG file.
 func Figure(r *tally.Result) string {
-	return drawing.Sheet(heading(r), plotKey(r), courses(r, r.Locks()[0].Rows, wholePlot), legend(r))
+	var all []drawing.Course
+	for _, row := range r.Locks()[0].Rows {
+		k := course(r, row)
+		k.Title, k.Width = nameOf(row), halfWide
+		all = append(all, k)
+	}
+	return drawing.Sheet(heading(r), plotKey(r), all, nil)
 }
 
 func plotKey(r *tally.Result) string {
-	return fmt.Sprintf("Solid: the %s. Dashed: the accepted %s. Red ring: a wrong write. Green cross: a refused read or write. A label marks a standstill.", dataName(r), writes(r))
+	return fmt.Sprintf("Solid: the %s. Dashed: the accepted %s. Ring: a wrong write.", dataName(r), writes(r))
 }
 
 // timeline draws who had the lock around an incident, and below that the value of the resource.
-func timeline(r *tally.Result, x *tally.Exhibit) drawing.Course {
+func timeline(r *tally.Result, x *tally.Exhibit) document.Figure {
 	t := x.Timeline
-	at := func(ms int64) float64 { return seconds(ms, time.Millisecond) }
-	k := drawing.Course{Width: lineWide, From: at(t.From), To: at(t.To)}
+	if len(t.Lanes) == 0 {
+		return document.Figure{}
+	}
+	k := drawing.Course{Width: halfWide, From: ms(t.From), To: ms(t.To), Panels: append(lanes(x), values(r, t))}
 	if t.Fault != nil && t.Fault.To.Milliseconds() >= t.From {
-		k.Bands = []drawing.Span{spanOf(*t.Fault)}
-		k.Title = k.Bands[0].Name
+		k.Bands = append(k.Bands, faultBand(*t.Fault))
 	}
-	for i, b := range x.Bands {
-		k.Bands = append(k.Bands, drawing.Span{Name: b.Kind, Colour: i, From: b.From.Seconds(), To: b.To.Seconds()})
+	for _, b := range x.Bands {
+		k.Bands = append(k.Bands, faultBand(b))
 	}
-	for _, lane := range t.Lanes {
-		p := drawing.Panel{Name: lane.Worker, Height: 18}
-		for colour, holds := range [][][2]int64{lane.Alone, lane.Shared} {
-			for _, hold := range holds {
-				p.Bars = append(p.Bars, drawing.Span{Colour: colour, From: at(hold[0]), To: at(hold[1])})
+	if s := x.Standstill; s.To > s.From && s.Outcome != tally.Held && s.Outcome != tally.Slow {
+		k.Bands = append(k.Bands, standstillBand(s))
+	}
+	k.Bands = append(k.Bands, overlaps(t)...)
+	key := "A bar is a hold of the lock."
+	if t.Wrong != nil {
+		k.Bands = append(k.Bands, drawing.Span{Name: "wrong write", Colour: red, From: ms(t.Wrong[0]), To: ms(t.Wrong[0])})
+	}
+	if t.Refused != nil {
+		key += " A cross is a refused read or write."
+	}
+	return document.Figure{Pictures: []document.Picture{picture(k)}, Caption: key}
+}
+
+// lanes has one for each worker that the story names, and one for all others.
+func lanes(x *tally.Exhibit) (all []drawing.Panel) {
+	named := strings.FieldsFunc(x.Story, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	others := drawing.Panel{Name: "others", Height: 20}
+	for _, lane := range x.Timeline.Lanes {
+		p := drawing.Panel{Name: lane.Worker, Height: others.Height}
+		for _, hold := range slices.Concat(lane.Alone, lane.Shared) {
+			p.Bars = append(p.Bars, drawing.Span{From: ms(hold[0]), To: ms(hold[1])})
+		}
+		for _, both := range overlapsOf(lane, x.Timeline.Lanes) {
+			both.Colour = 1
+			p.Bars = append(p.Bars, both)
+		}
+		if lane.LeaseEnd > 0 && lane.LeaseEnd <= x.Timeline.To {
+			p.Stops = []drawing.Span{{Name: "lease of " + lane.Worker + " ends", From: ms(lane.LeaseEnd)}}
+		}
+		if slices.Contains(named, lane.Worker) || lane.LeaseEnd > 0 {
+			all = append(all, p)
+		} else {
+			others.Bars = append(others.Bars, p.Bars...)
+		}
+	}
+	if all == nil {
+		others.Name = "workers"
+	}
+	if others.Bars == nil {
+		return all
+	}
+	return append(all, others)
+}
+
+// overlapsOf returns the times in which a worker had the lock beside one of some others.
+func overlapsOf(lane tally.Lane, others []tally.Lane) (all []drawing.Span) {
+	for _, other := range others {
+		for _, a := range lane.Shared {
+			for _, b := range other.Shared {
+				if from, to := max(a[0], b[0]), min(a[1], b[1]); from <= to && other.Worker != lane.Worker {
+					all = append(all, drawing.Span{Name: "two holders", Colour: red, From: ms(from), To: ms(to)})
+				}
 			}
 		}
-		if lane.LeaseEnd > 0 && lane.LeaseEnd <= t.To {
-			p.Stops = []drawing.Span{{Name: "lease ends", From: at(lane.LeaseEnd)}}
-		}
-		k.Panels = append(k.Panels, p)
 	}
-	data := drawing.Panel{Name: dataName(r), Height: 80, Curves: make([]drawing.Curve, 1)}
+	return all
+}
+
+// overlaps joins those that follow each other closely. The lanes have the exact times.
+func overlaps(t tally.Timeline) (all []drawing.Span) {
+	var each []drawing.Span
+	for _, lane := range t.Lanes {
+		each = append(each, overlapsOf(lane, t.Lanes)...)
+	}
+	slices.SortFunc(each, func(a, b drawing.Span) int { return cmp.Compare(a.From, b.From) })
+	for _, s := range each {
+		if last := len(all) - 1; last >= 0 && s.From-all[last].To < ms(t.To-t.From)/15 {
+			all[last].To = max(all[last].To, s.To)
+		} else {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+func values(r *tally.Result, t tally.Timeline) drawing.Panel {
+	data := drawing.Panel{Name: dataName(r), Height: 64, Curves: make([]drawing.Curve, 1)}
 	points := &data.Curves[0].Points
 	for i, v := range t.Values {
-		point := [2]float64{at(v[0]), float64(v[1])}
+		point := [2]float64{ms(v[0]), float64(v[1])}
 		if i == 0 {
 			data.Least = point[1]
 		} else {
@@ -215,9 +218,8 @@ func timeline(r *tally.Result, x *tally.Exhibit) drawing.Course {
 		}
 	}
 	data.Most = max(data.Most, data.Least+1)
-	for _, ms := range t.Refused {
-		data.Crosses = append(data.Crosses, [2]float64{at(ms), data.Least})
+	for _, at := range t.Refused {
+		data.Crosses = append(data.Crosses, [2]float64{ms(at), data.Least})
 	}
-	k.Panels = append(k.Panels, data)
-	return k
+	return data
 }

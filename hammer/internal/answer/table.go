@@ -222,7 +222,7 @@ func (t table) outcomeCell(o tally.Outcome, tries tally.Cell) cell {
 
 func timesCell(n int) cell {
 	if n == 0 {
-		return cell{Text: "never", Tone: good}
+		return cell{Text: "never"}
 	}
 	return cell{Text: plural.Count(n, "time"), Tone: bad}
 }

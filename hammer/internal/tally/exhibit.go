@@ -4,15 +4,11 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
-	"lockchaos/faults"
 	"lockchaos/hammer/internal/plan"
-	"lockchaos/history"
-	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -27,8 +23,9 @@ type Exhibit struct {
 	// Faults says how each fault was made and proved. Bands has their times if they were random.
 	Faults []string
 	Bands  []Band
-	// Try has the numbers of a try without two holders, or is nil.
-	Try *Tries
+	// Try has the numbers of a try without two holders, or is nil. Standstill is its longest time without work.
+	Try        *Tries
+	Standstill Standstill
 	// Calls and Property are those of oracle.Clash.
 	Calls    []oracle.HolderCall
 	Property string
@@ -115,11 +112,13 @@ func (r *Record) onVotes(holders ...*facts.Grant) (words string) {
 func (r *Record) addRandomFaults(e *Exhibit, p period) {
 	const most = 6
 	near := r.faultsBetween(p.From-r.ttl(), p.To)
-	for _, f := range slices.Backward(near[:min(most, len(near))]) {
+	shown := near[:min(most, len(near))]
+	for _, f := range slices.Backward(shown) {
 		band := r.band(f)
 		band.Kind = nounOf(f.parts[0])
-		e.Faults, e.Bands = append(e.Faults, r.proofs(f)...), append(e.Bands, band)
+		e.Bands = append(e.Bands, band)
 	}
+	e.Faults = r.proofs(shown...)
 	if len(near) > most {
 		e.Faults = append(e.Faults, fmt.Sprintf("The run has %s around that time.", plural.Count(len(near)-most, "earlier fault")))
 	}
@@ -156,7 +155,7 @@ func (r *Record) stuckFence() *Exhibit {
 }
 
 func (r *Record) exhibitOf(f *fault, t Tries, standstill period) *Exhibit {
-	e := &Exhibit{Run: r.Dir, Faults: r.proofs(f), Try: &t}
+	e := &Exhibit{Run: r.Dir, Faults: r.proofs(f), Try: &t, Standstill: Standstill{t.Work, standstill.From, standstill.To}}
 	if f.strike().Start == nil {
 		return e
 	}
@@ -180,44 +179,6 @@ func (r *Record) storyOfTry(f *fault, holder *facts.Grant) string {
 	rivals := r.rivalsIn(period{From: f.strike().Start.T, To: r.holds[holder.Index].EndT}, holder.Host)
 	if len(rivals) > 0 && !f.broke {
 		words += fmt.Sprintf(" Other workers asked %s during the rest of that hold, and none got the lock before it ended.", plural.Count(len(rivals), "time"))
-	}
-	return words
-}
-
-// proofs has a sentence for the start and the end of each part of a fault, with what we then observed.
-func (c *analyser) proofs(f *fault) (all []string) {
-	for _, p := range f.parts {
-		for _, e := range p.Steps {
-			at := duration.Exact(e.T.Round(time.Millisecond))
-			switch step, last := e.Fault.Step, len(all)-1; {
-			case step == history.FaultStart:
-				all = append(all, fmt.Sprintf("At %s: %s.", at, c.making(p)))
-			case step == history.FaultHeal:
-				all = append(all, fmt.Sprintf("At %s, chaos ended %s.", at, p.Name))
-			case last < 0 || e.Fault.Proof == "":
-			case step == history.FaultProved || step == history.FaultHealed:
-				all[last] += " Proof at " + at + ": " + e.Fault.Proof + "."
-			default:
-				all[last] += " Not proved: " + e.Fault.Proof + "."
-			}
-		}
-	}
-	return all
-}
-
-// making says what a part of a fault does, and to whom.
-func (c *analyser) making(p *facts.Fault) string {
-	const mostTargets = 8
-	k, _ := faults.Find(p.Name) // a later release may have saved one that this one lacks
-	does, _, _ := strings.Cut(k.About, " (")
-	targets := strings.ReplaceAll(strings.Join(p.Targets, ", "), ">", " to ")
-	if len(p.Targets) > mostTargets {
-		targets = plural.Count(len(p.Targets), "link")
-	}
-	words := fmt.Sprintf("the fault %s (%s) %s", p.Name, targets, does)
-	hitsLinks := slices.ContainsFunc(p.Targets, func(target string) bool { return strings.Contains(target, ">") })
-	if hitsLinks && c.History.Header.World != scenario.Simulation {
-		words += ", through Toxiproxy"
 	}
 	return words
 }

@@ -1,0 +1,199 @@
+package answer
+
+import (
+	_ "embed"
+	"fmt"
+	"html"
+	"slices"
+	"strings"
+
+	"lockchaos/hammer/internal/plan"
+	"lockchaos/hammer/internal/tally"
+	"lockchaos/hammer/internal/year"
+	"lockchaos/internal/document"
+	"lockchaos/internal/plural"
+	"lockchaos/report/clean"
+	"lockchaos/report/drawing"
+	"lockchaos/results"
+)
+
+// This file lays out the page. Its first screen settles a review, and the rest is folded.
+
+//go:embed page.css
+var pageCSS string
+
+// Page returns the answer for a browser or a printer. It takes its evidence from the runs in dir, which may be "".
+func Page(r *tally.Result, dir string) document.Document {
+	t := tableOf(r)
+	lead, onYear, onLock, lesser := t.spreadDecision()
+	pictures := slices.Concat(
+		panel("panel", "What does a year cost?", t.yearChart(), onYear),
+		t.bestPicture(dir, onLock),
+	)
+	breaks := slices.Concat(one(t.whatBreaks()), aside(joined(t.shortLegend(), t.onPorcupine(), "Each cell links to its evidence.")))
+	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + pageCSS, Blocks: slices.Concat(
+		aside(heading(r)),
+		lead,
+		panel("opening", "", panel("story", "", pictures), panel("breaks", "", breaks)),
+		lesser,
+		t.remarks(""),
+		t.yearTermsOrFold(),
+		folded(document.Page, "The whole test", t.plots()),
+		folded(document.Page, "The evidence for each cell", t.evidence(dir)),
+		t.appendix(),
+		folded(document.Page, "How this was measured", aside(t.method()...)),
+		one(document.Code{Label: "repeat", Text: r.Command}),
+	)}
+}
+
+func panel(class, heading string, blocks ...[]document.Block) []document.Block {
+	return one(document.Details{Class: class, Summary: heading, Blocks: slices.Concat(blocks...)})
+}
+
+// yearTermsOrFold leaves the reason for a missing year in sight.
+func (t table) yearTermsOrFold() []document.Block {
+	if !hasCosts(t.r.Year) {
+		return t.yearTerms()
+	}
+	return folded(document.Page, "The year in numbers, and what it assumes", t.yearTable(), t.yearTerms())
+}
+
+// title is the answer in one line.
+func (t table) title() string {
+	y, guard := t.r.Year, ""
+	if rows := t.advised(); rows != nil {
+		noun, _, _ := strings.Cut(t.guardNoun(rows[0]), " that ")
+		guard = "guard the data with " + noun
+	}
+	status, broken := t.r.Describe().Status(), names(t.locks, hadTwoHolders)
+	switch {
+	case status == results.Failed:
+		return "FAILED: " + t.worstFailure()
+	case t.r.Unfinished != "":
+		return "Inconclusive: the test did not finish"
+	case status != results.Passed:
+		return "Inconclusive: this test lacks evidence"
+	case y != nil && y.Take != "":
+		return strings.TrimSuffix("Take "+y.Take+", and "+guard, ", and ")
+	case y != nil && len(y.Candidates()) > 0:
+		return "No lock fits a budget of " + rough(y.Budget.Minutes()) + " minutes without work a year"
+	case broken == nil && t.r.Staging != nil:
+		return "No two workers had the lock at once on your Redis"
+	case broken == nil && !t.hasFaults():
+		return "Without faults, one worker at a time had the lock"
+	case broken == nil:
+		return "These faults never gave the lock to two workers"
+	case guard != "" && t.r.HasTries():
+		return "A lock alone is not enough: " + guard
+	}
+	return "Two workers had the lock with " + plural.List(broken, "and")
+}
+
+func (t table) worstFailure() string {
+	for _, l := range t.locks {
+		if i := slices.IndexFunc(l.Mistakes(), func(m tally.Mistake) bool { return !t.r.Accepts(m) }); i >= 0 {
+			return l.Name + " has the bug " + l.Mistakes()[i].Name
+		}
+	}
+	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Guarded && row.Wrong != nil }); locks != nil {
+		return "the data went wrong despite a guard, with " + plural.List(locks, "and")
+	}
+	return "the work did not recover"
+}
+
+// spreadDecision gives each picture the paragraph that it shows. Failures lead the page, and lesser findings follow it.
+func (t table) spreadDecision() (lead, onYear, onLock, lesser []document.Block) {
+	for _, b := range t.decision() {
+		p, _ := b.(document.Paragraph)
+		has := func(words string) bool { return words != "" && strings.Contains(p.Text, words) }
+		switch {
+		case has(t.choice()):
+			onYear = document.Paragraphs(document.Usual, strings.Replace(p.Text, "Then take", "Take", 1))
+		case has(t.onLockAlone()):
+			onLock = document.Paragraphs(document.Usual, p.Text)
+		case p.Text != "" && p.Style == document.Usual && p.Tone == "":
+			lesser = append(lesser, b)
+		default:
+			lead = append(lead, b)
+		}
+	}
+	return lead, onYear, onLock, lesser
+}
+
+// bestPicture shows the incident that matters most, or else the whole test of the first lock.
+func (t table) bestPicture(dir string, conclusion []document.Block) []document.Block {
+	var best *tally.Incident
+	heading, caption, most := "", "", int64(-1)
+	for _, l := range t.locks {
+		for _, row := range l.Rows {
+			for _, x := range row.Examples {
+				if weight, question := t.weigh(l, row, x); weight > most {
+					best, heading, caption, most = &x, question, nameOf(row)+": "+x.Story, weight
+				}
+			}
+		}
+	}
+	if best == nil {
+		return panel("panel", "How did the work go on?", one(t.plot(t.locks[0], halfWide)), aside(plotKey(t.r)), conclusion)
+	}
+	figure := timeline(t.r, (&witness{table: t, dir: dir}).ofIncident(best))
+	figure.Caption = joined(caption, figure.Caption)
+	return panel("panel", heading, one(figure), conclusion)
+}
+
+// weigh ranks an incident, and returns the question that its picture answers. A failure comes first, and then a paused
+// holder that loses an update with the lock to take.
+func (t table) weigh(l *tally.Lock, row *tally.Row, x tally.Incident) (weight int64, question string) {
+	const manyUpdates = 1000
+	isFailure := row.Guarded && x.Lost > 0 || x.Kind == tally.NoFault.Name && !t.r.IsSound(l)
+	isTaken := t.r.Year != nil && t.r.Year.Take == l.Name
+	for _, matters := range []bool{isFailure, x.Lost > 0, x.Kind == plan.Pause.Name, isTaken} {
+		if weight *= 2; matters {
+			weight++
+		}
+	}
+	question = "Why is a lock alone not enough?"
+	if isFailure || x.Lost == 0 {
+		question = "How did two workers get the lock?"
+	}
+	return weight*manyUpdates + min(x.Lost, manyUpdates-1), question
+}
+
+// yearChart has a bar for the minutes without work of each lock, and a line for the budget.
+func (t table) yearChart() []document.Block {
+	y := t.r.Year
+	if !hasCosts(y) {
+		return nil
+	}
+	most := 1.15 * y.Budget.Minutes()
+	for _, col := range y.Columns {
+		most = min(max(most, col.Without.Mean), 3*y.Budget.Minutes()) // a longer bar would make the others too small
+	}
+	percent := func(minutes float64) float64 { return 100 * min(1, minutes/max(most, 1e-9)) }
+	chart := fmt.Sprintf(`<div class="year" style="--budget:%.1f%%"><div><small>minutes without work</small><span class="budget"><b>budget: %s min</b></span></div>`,
+		percent(y.Budget.Minutes()), rough(y.Budget.Minutes()))
+	for _, col := range y.Columns {
+		tone, minutes, verdict := yearVerdict(y, col)
+		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track"><i style="width:%.1f%%"></i></span><span><b>%s</b> <small>%s</small></span></div>`,
+			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), percent(col.Without.Mean), minutes, verdict)
+	}
+	caption := "The fewest machines within the budget win. " + yearSettings(y) + " We assume how often machines fail."
+	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
+}
+
+func yearVerdict(y *year.Year, col year.Column) (tone document.Tone, minutes, verdict string) {
+	minutes = amount(col.Without) + " min"
+	switch {
+	case col.Unmeasured != "":
+		return unclear, "", notMeasured
+	case col.IsSuspect:
+		return unclear, minutes, "left out"
+	case col.Name == y.Take:
+		return good, minutes, "✓ take this"
+	case !y.Fits(col):
+		return costly, minutes, "over budget"
+	case col.Slow.Mean >= 1:
+		return "", minutes, "+ " + amount(col.Slow) + " min slow"
+	}
+	return "", minutes, ""
+}
