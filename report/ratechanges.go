@@ -66,7 +66,7 @@ func (x *Comparison) tellRate(b *results.Result, r results.Rate, p rise.Pair, ha
 		check.Words += ". That is too large a rise for chance"
 	case p.Differs(), !isRandom && (p.Before.N == 0) != (p.After.N == 0):
 	case r.File != "" && p.Before.N == 0 && p.After.N > 0:
-		change, size = "first seen", 0
+		change, size = "seen this time", 0
 		check.Words += ". Chance can explain that"
 	default:
 		return

@@ -3,7 +3,6 @@ package drawing
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -57,7 +56,7 @@ const MoreColoursCSS = `.pic .k9{fill:#0072b2}.pic .k10{fill:#a6761d}.pic .k11{f
 
 // CourseCSS has the classes that a course needs besides those of CSS.
 const CourseCSS = `.pic .k0{fill:#e69f00}.pic .k1{fill:#56b4e9}.pic .k2{fill:#d55e00}.pic .k3{fill:#cc79a7}.pic .k4{fill:#009e73}` +
-	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}.pic .shade{opacity:.2}.pic .faint{opacity:.07}` +
+	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}.pic .shade{opacity:.2}.pic .faint{opacity:.09}` +
 	`.pic .line{stroke:var(--ink);stroke-width:1.5;fill:none;stroke-linejoin:round}.pic .dashed{stroke:var(--mute);stroke-dasharray:4 3}` +
 	`.pic .hold0{fill:var(--mute)}.pic .hold1{fill:var(--bad)}.pic .stop{stroke:var(--ink);stroke-width:1;stroke-dasharray:3 2}` +
 	`.pic .band-name{font-size:11px}.pic .refusal{stroke:var(--ink);stroke-width:1.5}`
@@ -141,44 +140,43 @@ func (p Panel) gap() float64 {
 	return panelGap
 }
 
-// place is where the name of some bands or of a stop stands. right is the end of the name, or of its last band.
-type place struct {
+// label is the name of a stop, or of some bands that follow each other closely. It reaches from left to right.
+type label struct {
+	name        string
 	row         int
 	left, right float64
+	bands       []Span
+	stop        *Span
 }
 
-// places gives each name the lowest row that has room for it. A name stands once, at its first band.
-func (k Course) places() (of map[string]place, rows int) {
-	wideOf := func(name string) float64 { return textWidth(k.shortened(name)) + 4 }
-	var named []Span // in pixels
+// labels gives each label the lowest row that has room for it.
+func (k Course) labels() (all []*label, rows int) {
+	const apart = 6
+	var wanted []*label
 	for _, b := range k.Bands {
-		named = append(named, Span{Name: b.Name, From: k.x(b.From), To: k.x(b.To)})
+		wanted = append(wanted, &label{name: k.shortened(b.Name), left: k.x(b.From), right: k.x(b.To), bands: []Span{b}})
 	}
 	for _, p := range k.Panels {
 		for _, s := range p.Stops { // its name ends at its line, because what follows a stop matters most
-			named = append(named, Span{Name: s.Name, From: k.x(s.From) - wideOf(s.Name), To: k.x(s.From)})
+			name := k.shortened(s.Name)
+			wanted = append(wanted, &label{name: name, left: k.x(s.From) - textWidth(name), stop: &s})
 		}
 	}
-	slices.SortStableFunc(named, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
-	of = map[string]place{}
-	var ends []float64 // of each row
-	for i, b := range named {
-		if _, isPlaced := of[b.Name]; isPlaced {
+	slices.SortStableFunc(wanted, func(a, b *label) int { return cmp.Compare(a.left, b.left) })
+	var last []*label // of each row
+	for _, l := range wanted {
+		l.left = max(0, min(l.left, k.Width-textWidth(l.name)-apart))
+		if i := slices.IndexFunc(last, func(o *label) bool { return o.name == l.name && l.left < o.right+apart }); i >= 0 {
+			last[i].bands, last[i].right = append(last[i].bands, l.bands...), max(last[i].right, l.right)
 			continue
 		}
-		left := max(0, min(b.From, k.Width-wideOf(b.Name)))
-		at := place{left: left, right: left + wideOf(b.Name)}
-		for _, later := range named[i:] {
-			if later.Name == b.Name {
-				at.right = max(at.right, later.To)
-			}
+		l.right = max(l.right, l.left+textWidth(l.name))
+		if l.row = slices.IndexFunc(last, func(o *label) bool { return o.right+apart <= l.left }); l.row < 0 {
+			l.row, last = len(last), append(last, nil)
 		}
-		if at.row = slices.IndexFunc(ends, func(end float64) bool { return end+2 <= at.left }); at.row < 0 {
-			at.row, ends = len(ends), append(ends, 0)
-		}
-		of[b.Name], ends[at.row] = at, at.right
+		last[l.row], all = l, append(all, l)
 	}
-	return of, len(ends)
+	return all, len(last)
 }
 
 func (k Course) shortened(name string) string {
@@ -187,7 +185,7 @@ func (k Course) shortened(name string) string {
 
 // top returns the room above the panels.
 func (k Course) top() float64 {
-	_, rows := k.places()
+	_, rows := k.labels()
 	if k.Title+k.Remark == "" {
 		return labelTall * float64(rows)
 	}
@@ -236,23 +234,21 @@ func (k Course) draw(c *canvas) {
 
 // drawBands lets each band and each stop reach up to the row of its name.
 func (k Course) drawBands(c *canvas, top, bottom float64) {
-	places, _ := k.places()
-	below := func(name string) float64 { return top - labelTall*float64(places[name].row) - stripTall }
-	for _, b := range k.Bands {
-		x, y, wide := k.x(b.From), below(b.Name), max(k.x(b.To)-k.x(b.From), 2.5)
-		c.tag("rect", "x", x, "y", y, "width", wide, "height", stripTall, "class", fmt.Sprintf("k%d", b.Colour))
-		c.tag("rect", "x", x, "y", y, "width", wide, "height", top-y, "class", fmt.Sprintf("k%d faint", b.Colour))
-		c.titled(b.Name, "rect", "x", x, "y", top, "width", wide, "height", bottom-top, "class", fmt.Sprintf("k%d shade", b.Colour))
-	}
-	end := top
-	for _, p := range k.Panels {
-		end += p.gap() + p.Height
-		for _, s := range p.Stops {
-			c.tag("path", "d", fmt.Sprintf("M%s %sV%s", px(k.x(s.From)), px(below(s.Name)), px(end)), "class", "stop")
+	labels, _ := k.labels()
+	below := func(l *label) float64 { return top - labelTall*float64(l.row) - stripTall }
+	for _, l := range labels {
+		for _, b := range l.bands {
+			x, wide, colour := k.x(b.From), max(k.x(b.To)-k.x(b.From), 2.5), fmt.Sprint("k", b.Colour)
+			c.tag("rect", "x", x, "y", below(l), "width", wide, "height", stripTall, "class", colour)
+			c.tag("rect", "x", x, "y", below(l), "width", wide, "height", top-below(l), "class", colour+" faint")
+			c.titled(b.Name, "rect", "x", x, "y", top, "width", wide, "height", bottom-top, "class", colour+" shade")
+		}
+		if l.stop != nil {
+			c.tag("path", "d", fmt.Sprintf("M%s %sV%s", px(k.x(l.stop.From)), px(below(l)-10), px(bottom)), "class", "stop")
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(places)) {
-		c.text(places[name].left, below(name)-3, "band-name", k.shortened(name))
+	for _, l := range labels {
+		c.text(l.left, below(l)-3, "band-name", l.name)
 	}
 }
 

@@ -81,11 +81,12 @@ func (t table) plot(l *tally.Lock, width float64) document.Figure {
 	row := l.Rows[0]
 	k := course(t.r, row)
 	k.Width = width
-	caption := fmt.Sprintf("%s: %d of %d writes were wrong.", nameOf(row), row.WrongWrites, row.Added)
+	figure := document.Figure{Pictures: []document.Picture{picture(k)}}
+	figure.Caption = fmt.Sprintf("%s: %d of %d writes were wrong.", nameOf(row), row.WrongWrites, row.Added)
 	if row.FirstPlot != nil {
-		caption += " The plot has the first round."
+		figure.Caption += " The plot has the first round."
 	}
-	return document.Figure{Pictures: []document.Picture{picture(k)}, Caption: caption}
+	return figure
 }
 
 func (t table) plots() (all []document.Block) {
@@ -130,8 +131,8 @@ func timeline(r *tally.Result, x *tally.Exhibit) document.Figure {
 	}
 	k.Bands = append(k.Bands, overlaps(t)...)
 	key := "A bar is a hold of the lock."
-	if t.Wrong != nil {
-		k.Bands = append(k.Bands, drawing.Span{Name: "wrong write", Colour: red, From: ms(t.Wrong[0]), To: ms(t.Wrong[0])})
+	if i := slices.IndexFunc(t.Wrong, func(at int64) bool { return t.Fault == nil || at >= t.Fault.From.Milliseconds() }); i >= 0 {
+		k.Bands = append(k.Bands, drawing.Span{Name: "wrong write", Colour: red, From: ms(t.Wrong[i]), To: ms(t.Wrong[i])})
 	}
 	if t.Refused != nil {
 		key += " A cross is a refused read or write."

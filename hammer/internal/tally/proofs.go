@@ -91,7 +91,10 @@ var clauses = [][2]string{
 	{`^(\d+) bytes held back.*`, "$1 bytes were held back"},
 	{`^(\d+) connection\(s\) broken`, "it had broken $1 of the connections"},
 	{`^all delivered`, "all bytes had arrived"},
-	{`^PING answered`, "a PING was answered"},
+	{`^(\d+) bytes were lost, none crossed`, "the cut had swallowed $1 bytes"},
+	{`^PING answered.*`, "a PING got an answer"},
+	{`^(PING took [^(]*)( on \d+ link.*| \(.*)`, "a $1"},
+	{`^link (\w+)>(\w+): no answer.*`, "a PING from $1 to $2 got no answer"},
 	{`^(\w+): `, "on $1, "},
 }
 
