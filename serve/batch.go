@@ -30,6 +30,9 @@ type batch struct {
 	Sweep  *sweep // set for a sweep, which has no runs
 	// Problem says why the runs cannot be shown. It is "" if they can.
 	Problem string
+	// changes compares the batch with the one in against. The mutex of the server guards both.
+	changes map[string]change
+	against *batch
 }
 
 // run is one line of the list.

@@ -16,7 +16,7 @@ type night struct {
 	hammer *results.Result
 }
 
-// lockTables has a table for each lock of each hammer, with a column for each night. The newest comes first.
+// lockTables has a table for each lock of each hammer, with a column for each night. The oldest comes first.
 func lockTables(points []point) template.HTML {
 	type subject struct{ hammer, lock string }
 	var subjects []subject
@@ -43,7 +43,7 @@ func lockTables(points []point) template.HTML {
 	if blocks == nil {
 		return ""
 	}
-	return template.HTML(document.Fragment(document.Details{Summary: "Outages and causes, the newest night first", Blocks: blocks}))
+	return template.HTML(document.Fragment(document.Details{Summary: "Outages and causes", Class: "nights", Blocks: blocks}))
 }
 
 func lockTable(lock string, nights []night) document.Table {
@@ -60,7 +60,10 @@ func lockTable(lock string, nights []night) document.Table {
 				i = len(rows)
 				rows = append(rows, document.Row{Label: c.Row, Cells: slices.Repeat([]document.Cell{{Text: "-"}}, len(nights))})
 			}
-			rows[i].Cells[column] = document.Cell{Text: c.Text, Tone: document.Tone(c.Tone)}
+			rows[i].Cells[column] = document.Cell{Text: c.Text}
+			if column > 0 && n.isWorseIn(c, nights[column-1]) {
+				rows[i].Cells[column] = document.Cell{Text: c.Text, Count: "changed", Tone: document.Tone(c.Tone)}
+			}
 		}
 	}
 	neverHappened := func(r document.Row) bool {
@@ -68,6 +71,13 @@ func lockTable(lock string, nights []night) document.Table {
 	}
 	t.Groups = [][]document.Row{slices.DeleteFunc(rows, neverHappened)}
 	return t
+}
+
+// isWorseIn reports whether a red night has a cell with a worse colour than the night before. Known failures get none.
+func (n night) isWorseIn(c results.Cell, before night) bool {
+	wasAlike := func(old results.Cell) bool { return old.Lock == c.Lock && old.Row == c.Row && old.Tone == c.Tone }
+	isGood := c.Tone == "" || c.Tone == string(document.Good)
+	return n.Change().Status == results.Failed && !isGood && !slices.ContainsFunc(before.hammer.Table, wasAlike)
 }
 
 // commits names the commit of the user's repository, and that of chaos.

@@ -1,11 +1,6 @@
 package serve
 
-import (
-	"slices"
-
-	"lockchaos/report"
-	"lockchaos/results"
-)
+import "slices"
 
 // strip shows the status of a result, or of one of its parts, over time.
 type strip struct {
@@ -15,25 +10,21 @@ type strip struct {
 
 // mark is one status in a strip. It is empty if that result lacks the part.
 type mark struct {
-	Status      results.Status
-	Words, Link string
+	change
+	When, Link string
 }
 
 // strips returns a strip for the whole results, and one for each of their parts.
 func strips(points []point) []strip {
 	all := []strip{{Title: "result", Marks: make([]mark, len(points))}}
-	for age, p := range points {
-		markOf := func(r *results.Result) mark {
-			return mark{r.Status(), when(p.When) + ": " + report.StatusWord(r.Status()) + ". " + report.AnswerWords(r), p.Link}
-		}
-		at := len(points) - 1 - age
-		all[0].Marks[at] = markOf(p.Result)
+	for at, p := range points {
+		all[0].Marks[at] = mark{p.Change(), when(p.When), p.Link}
 		for _, part := range p.Result.Parts {
 			i := slices.IndexFunc(all, func(s strip) bool { return s.Title == part.Title() })
 			if i < 0 {
 				i, all = len(all), append(all, strip{part.Title(), make([]mark, len(points))})
 			}
-			all[i].Marks[at] = markOf(part)
+			all[i].Marks[at] = mark{p.Changes[part.Title()], when(p.When), p.Link}
 		}
 	}
 	return all

@@ -89,10 +89,9 @@ type trendPage struct {
 	series
 	Title   string
 	All     []series
-	Points  []point // the newest first
+	Points  []point // the oldest first
 	Strips  []strip
 	HasRuns bool
-	Picture template.HTML
 	Locks   template.HTML
 	Outside outside
 	Left    int // number of older batches that are not shown
@@ -108,7 +107,15 @@ type point struct {
 	*batch
 	Tally tally
 	Link  string
+	// Changes has that of the whole result under "", and that of each part under its title.
+	Changes map[string]change
 }
+
+// Newest returns the last point.
+func (p *trendPage) Newest() point { return p.Points[len(p.Points)-1] }
+
+// Change returns that of the whole result.
+func (p point) Change() change { return p.Changes[""] }
 
 // maxPoints is the maximum number of batches in a trend.
 const maxPoints = 60
@@ -125,7 +132,7 @@ func (s *server) trend(w http.ResponseWriter, r *http.Request) {
 	if chosen == (series{Kind: results.KindRun}) {
 		chosen = newest
 	}
-	p := newTrend(chosen, all[chosen], func(b *batch) string { return "/runs/" + b.Name + "/" + b.Page() })
+	p := s.newTrend(chosen, all[chosen], func(b *batch) string { return "/runs/" + b.Name + "/" + b.Page() })
 	p.All, p.Outside = inOrder(all), left
 	show(w, http.StatusOK, "trend.tmpl", p)
 }
@@ -149,7 +156,7 @@ func TrendFrom(w io.Writer, root, base string) error {
 	}
 	var pages []*trendPage
 	for _, k := range inOrder(all) {
-		pages = append(pages, newTrend(k, all[k], func(b *batch) string { return "./" + path.Join(way, b.Name, cmp.Or(b.Result.Page, results.ResultFile)) }))
+		pages = append(pages, s.newTrend(k, all[k], func(b *batch) string { return "./" + path.Join(way, b.Name, cmp.Or(b.Result.Page, results.ResultFile)) }))
 	}
 	return tmpl().ExecuteTemplate(w, "trends.tmpl", map[string]any{"CSS": template.CSS(css()), "Suites": pages, "Outside": left})
 }
@@ -196,59 +203,13 @@ func inOrder(by map[series][]*batch) []series {
 	})
 }
 
-func newTrend(k series, of []*batch, link func(*batch) string) *trendPage {
+func (s *server) newTrend(k series, of []*batch, link func(*batch) string) *trendPage {
 	p := &trendPage{series: k, Title: "Trend", Left: max(0, len(of)-maxPoints)}
-	for _, b := range of[:len(of)-p.Left] {
-		p.Points = append(p.Points, point{b, count(b.Runs), link(b)})
+	for age, b := range slices.Backward(of[:len(of)-p.Left]) {
+		p.Points = append(p.Points, point{b, count(b.Runs), link(b), s.changesOf(b, baseline(of[age+1:]))})
 		p.HasRuns = p.HasRuns || len(b.Runs) > 0
 	}
 	p.Strips = strips(p.Points)
 	p.Locks = lockTables(p.Points)
-	p.Picture = template.HTML(bars(p.Points))
 	return p
-}
-
-// Sizes in the picture of a trend.
-const (
-	trendWide = 1000.0
-	trendTall = 180.0
-	maxBar    = 40.0
-)
-
-// bars draws one bar for each batch, the oldest first. A bar shows the shares of the results. A
-// line shows the share of violated runs, expected or not.
-func bars(points []point) string {
-	if len(points) == 0 {
-		return ""
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" class="trend" role="img" viewBox="0 0 %.0f %.0f" aria-label="shares of runs by batch">`, trendWide, trendTall)
-	step := min(maxBar, trendWide/float64(len(points)))
-	var line []string
-	for i := range points {
-		p := points[len(points)-1-i]
-		x, y := float64(i)*step, trendTall
-		fmt.Fprintf(&b, "<a href=\"%s\"><g><title>%s</title>", template.HTMLEscapeString(p.Link), template.HTMLEscapeString(p.words()))
-		for _, s := range []struct {
-			class string
-			n     int
-		}{{"expected", p.Tally.Expected}, {"unexpected", p.Tally.Unexpected}, {"inconclusive", p.Tally.Inconclusive}, {"failed", p.Tally.Failed}} {
-			h := trendTall * float64(s.n) / float64(p.Tally.Total)
-			if s.n > 0 {
-				y -= h
-				fmt.Fprintf(&b, `<rect class="%s" x="%.2f" y="%.2f" width="%.2f" height="%.2f"/>`, s.class, x+step*0.1, y, step*0.8, h)
-			}
-		}
-		b.WriteString("</g></a>")
-		line = append(line, fmt.Sprintf("%.2f,%.2f", x+step/2, trendTall*(1-float64(p.Tally.Violated)/float64(max(p.Tally.Total, 1)))))
-	}
-	fmt.Fprintf(&b, `<polyline class="violations" points="%s"/>`, strings.Join(line, " "))
-	b.WriteString("</svg>")
-	return b.String()
-}
-
-func (p point) words() string {
-	t := p.Tally
-	return fmt.Sprintf("%s: %d runs, %d as expected, %d not as expected, %d inconclusive, %d failed; %d broken in total",
-		when(p.When), t.Total, t.Expected, t.Unexpected, t.Inconclusive, t.Failed, t.Violated)
 }

@@ -1,0 +1,117 @@
+package serve
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/plural"
+	"lockchaos/report"
+	"lockchaos/results"
+	"lockchaos/results/kinds"
+)
+
+// This file judges each result of a trend against the one before, by the rule of chaos compare --fail-on new.
+
+// change is that judgement. Its Status is Failed only for a new failure, and Known for other failures.
+type change struct {
+	Status      results.Status
+	Name, Words string
+}
+
+// baseline returns the first of some older batches that is complete, else the first, else nil.
+func baseline(older []*batch) *batch {
+	if len(older) == 0 {
+		return nil
+	}
+	return older[max(0, slices.IndexFunc(older, func(b *batch) bool { return b.Result.Complete }))]
+}
+
+// changesOf returns the changes of a batch and of its parts. before may be nil.
+func (s *server) changesOf(b, before *batch) map[string]change {
+	s.mu.Lock()
+	changes, against := b.changes, b.against
+	s.mu.Unlock()
+	if changes != nil && against == before {
+		return changes
+	}
+	var x *report.Comparison
+	if before != nil {
+		x = compared(before.Result, b.Result)
+	}
+	changes = map[string]change{"": changeOf(b.Result, x)}
+	for _, part := range b.Result.Parts {
+		of := x
+		if x != nil && x.Parts != nil {
+			of = x.Parts[max(0, slices.IndexFunc(x.Parts, func(p *report.Comparison) bool { return p.Title == part.Title() }))]
+		}
+		changes[part.Title()] = changeOf(part, of)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	b.changes, b.against = changes, before
+	return changes
+}
+
+// changeOf takes nil for a first result.
+func changeOf(r *results.Result, x *report.Comparison) change {
+	const mostNames = 5
+	answer := report.AnswerWords(r)
+	switch {
+	case x != nil && len(x.Failures) > 0:
+		var names []string
+		for _, f := range x.Failures {
+			names = append(names, strings.TrimPrefix(f.Part+": "+f.Name, ": "))
+		}
+		if more := len(names) - mostNames; more > 0 {
+			names = append(names[:mostNames], plural.Count(more, "other failure"))
+		}
+		return change{results.Failed, "WORSE", "New: " + strings.Join(names, "; ") + "."}
+	case r.Status() != results.Failed:
+		return change{r.Status(), report.StatusWord(r.Status()), answer}
+	case x == nil:
+		return change{results.Known, "first result, failed", answer}
+	case x.ExitCode() != results.ExitExpected || x.Empty():
+		return change{results.Unanswered, report.StatusWord(results.Unanswered), answer + " A new failure may be hidden."}
+	}
+	return change{results.Known, "nothing new", answer}
+}
+
+// compared returns a comparison with a gap if a result cannot be read. The error could name a path.
+func compared(a, b *results.Result) *report.Comparison {
+	if hasOnlyFiles(a.Dir) && hasOnlyFiles(b.Dir) {
+		if x, err := kinds.Compare(a, b, digestOf); err == nil {
+			return x
+		}
+	}
+	return &report.Comparison{Gap: "unreadable"}
+}
+
+// hasOnlyFiles is false for a folder with a link, which could lead out of the results.
+func hasOnlyFiles(dir string) bool {
+	return fs.WalkDir(os.DirFS(dir), ".", func(_ string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() && !d.Type().IsRegular() {
+			return errNoFile
+		}
+		return err
+	}) == nil
+}
+
+func digestOf(r *results.Result) (*report.Digest, error) {
+	dirs, err := results.Runs(r.Dir)
+	var runs []*results.Saved
+	for _, dir := range dirs {
+		run, unreadable := results.OpenRun(dir)
+		if err = errors.Join(err, unreadable); err == nil && !run.Manifest.Dropped {
+			runs = append(runs, run)
+		}
+	}
+	if err != nil || runs == nil {
+		return nil, errors.Join(err, errNoFile)
+	}
+	d := report.NewDigest(runs)
+	d.PartOf(r)
+	return d, nil
+}
