@@ -139,15 +139,15 @@ func TestALongGapIsNoProofOfSafety(t *testing.T) {
 func TestThePageMarksEachWrongWrite(t *testing.T) {
 	c := saved(t)
 	page, wrong := written(t, c, "html", ""), 0
-	for _, row := range c.result.Rows {
-		wrong += row.WrongWrites
+	for _, l := range c.result.Locks() {
+		wrong += 2 * l.Rows[0].WrongWrites // for a screen and for a phone
 	}
-	_, plots, _ := strings.Cut(page, "<h2>The whole test</h2>")
-	plots, incidents, _ := strings.Cut(plots, "<h2>The evidence for each cell</h2>")
+	_, plots, _ := strings.Cut(page, "<summary>The whole test<")
+	plots, incidents, _ := strings.Cut(plots, "<summary>The evidence for each cell<")
 	if rings := strings.Count(plots, `class="harm"`); rings != wrong || wrong == 0 {
 		t.Errorf("%d rings for %d wrong writes", rings, wrong)
 	}
-	if !strings.Contains(incidents, ">lease ends<") || !strings.Contains(page, "A try of redsync may take 150ms") {
+	if !strings.Contains(incidents, " ends</text>") || !strings.Contains(page, "A try of redsync may take 150ms") {
 		t.Error("the page lacks the end of a lease or a setting")
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -72,12 +74,56 @@ func TestAllFormatsGiveTheSameDecisionAndConditions(t *testing.T) {
 				t.Errorf("the %s lacks %q:\n%s", format, says, text)
 			}
 			for part := range strings.SplitSeq(markup["terminal"].ReplaceAllString(screen, ""), "\n\n") {
-				words := strings.Join(strings.Fields(part), " ")
+				words := strings.TrimPrefix(strings.Join(strings.Fields(part), " "), "Then take") // the page begins with that paragraph
 				if isTable := strings.Contains(part, "   "); !isTable && !strings.Contains(text, words) {
 					t.Errorf("%s: the %s lacks %q", says, format, words)
 				}
 			}
 		}
+	}
+}
+
+func TestAReviewOpensWithTheAnswer(t *testing.T) {
+	for title, change := range map[string]func(*tally.Result){
+		"A lock alone is not enough: guard the data with a version number": func(r *tally.Result) { r.Year = nil },
+		"FAILED: one Redis has the bug x":                                  func(r *tally.Result) { r.Rows[0].Mistakes = []tally.Mistake{{Name: "x"}} },
+		"FAILED: the data went wrong despite a guard, with one Redis":      func(r *tally.Result) { r.Rows[1].Wrong = new(tally.Problem) },
+		"Inconclusive: the test did not finish":                            func(r *tally.Result) { r.Unfinished = "interrupted" },
+		"Inconclusive: this test lacks evidence":                           func(r *tally.Result) { r.Rows[0].Runs = 0 },
+	} {
+		c := saved(t)
+		change(c.result)
+		if page := written(t, c, "html", ""); !strings.Contains(page, `<h1 id="top">`+title+"</h1>") {
+			t.Errorf("the page lacks the title %q", title)
+		}
+		for _, format := range []string{"comment", "markdown"} {
+			opening, _, _ := strings.Cut(plainWords(t, c, format), "5 workers add 1")
+			if want := "## " + title + " " + answer.Decision(c.result); !strings.HasPrefix(opening, want) {
+				t.Errorf("the %s opens with %q, expected %q", format, opening, want)
+			}
+		}
+	}
+}
+
+func TestProofsAreInTheOrderOfTime(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	o := options(0, "late-write,partition", "sentinel")
+	o.Guards = []string{"none"}
+	c, dir := simulated(t, o, nil)
+	page := written(t, c, "html", dir)
+	for _, list := range strings.Split(page, "How the fault was made and proved:")[1:] {
+		var times []float64
+		for _, at := range regexp.MustCompile(`<li>At ([\d.]+) s, chaos `).FindAllStringSubmatch(list, -1) {
+			seconds, _ := strconv.ParseFloat(at[1], 64)
+			times = append(times, seconds)
+		}
+		if len(times) < 3 || !slices.IsSorted(times) {
+			t.Errorf("the proofs have the times %v", times)
+		}
+	}
+	if !strings.Contains(page, "chaos cut 19 links between {") {
+		t.Error("the page lacks the two sides of the split")
 	}
 }
 
@@ -115,12 +161,11 @@ func checkPage(t *testing.T, dir string) {
 		if strings.Contains(cell, " at ") { // that is a lease
 			number = ""
 		}
-		_, story, _ := strings.Cut(section, "</h3>")
-		if section == "" || strings.Contains(section, "The saved runs lack") || !strings.Contains(story, number) {
+		if section == "" || strings.Contains(section, "The saved runs lack") || !strings.Contains(section, number) {
 			t.Errorf("the cell %s (%s) has this evidence: %s", link[1], cell, markup["html"].ReplaceAllString(section, " "))
 		}
-		if strings.HasPrefix(cell, "broke") && !twoCalls.MatchString(section) {
-			t.Errorf("the cell %s (%s) lacks Porcupine's picture", link[1], cell)
+		if strings.HasPrefix(cell, "broke") && (!twoCalls.MatchString(section) || !strings.Contains(section, ">two holders</text>")) {
+			t.Errorf("the cell %s (%s) lacks Porcupine's calls, or the overlap in its picture", link[1], cell)
 		}
 	}
 }
@@ -137,9 +182,9 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 	paused := strings.Fields(x.Story)[0]
 	_, section, _ := strings.Cut(page, "one Redis, the holder is paused: broke")
 	if found := twoCalls.FindStringSubmatch(section); found == nil || found[2] != paused || found[1] == paused {
-		t.Errorf("Porcupine's picture has %v, and the story is: %s", found, x.Story)
+		t.Errorf("Porcupine has %v, and the story is: %s", found, x.Story)
 	}
-	for _, words := range []string{"the fault pause-host (" + paused + ")", "Proof at ", "--faults pause ", "and none got the lock before it ended", "The work was down for"} {
+	for _, words := range []string{"chaos paused " + paused, "chaos saw that the process of " + paused + " stood still", "--faults pause ", "and none got the lock before it ended", "The work was down for"} {
 		if !strings.Contains(section, words) {
 			t.Errorf("the evidence lacks %q", words)
 		}

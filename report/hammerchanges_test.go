@@ -60,8 +60,8 @@ func TestChanceMakesNoRandomNightWorse(t *testing.T) {
 		code          int
 		says          string
 	}{
-		{night(0, 120), night(2, 120), 0, "first seen: single: lost-lock: 2 of 120 runs had two holders, against 0 of 120 before. Chance can explain that. Its file: night/single-lost-lock.zip"},
-		{night(0, 3), night(3, 3), 0, "first seen"},
+		{night(0, 120), night(2, 120), 0, "seen this time: single: lost-lock: 2 of 120 runs had two holders, against 0 of 120 before. Chance can explain that. Its file: night/single-lost-lock.zip"},
+		{night(0, 3), night(3, 3), 0, "seen this time"},
 		{night(4, 120), night(9, 120), 0, "Nothing is newly broken"},
 		{night(4, 120), night(40, 120), 1, "more often"},
 	} {

@@ -216,7 +216,7 @@ func TestPlaygroundInBrowser(t *testing.T) {
 	saveRuns(t, root, "quick")
 	s := server(t, root)
 	x := browser(t)
-	x.do(t, chromedp.Navigate(s.URL), chromedp.Click(`nav a[href="/trend"]`), chromedp.WaitVisible(`svg.trend rect`),
+	x.do(t, chromedp.Navigate(s.URL), chromedp.Click(`nav a[href="/trend"]`), chromedp.WaitVisible(`.strip a`),
 		chromedp.Click(`nav a[href="/playground"]`), chromedp.WaitVisible(`#result [data-outcome="violated"]`), chromedp.WaitVisible(`#strip .hit`))
 	pictures := x.eval(t, `document.querySelectorAll("#result svg.pic:not(.lat)").length`)
 	if pictures != "1" {

@@ -63,7 +63,7 @@ func changeOf(r *results.Result, x *report.Comparison) change {
 	case x != nil && len(x.Failures) > 0:
 		var names []string
 		for _, f := range x.Failures {
-			names = append(names, strings.TrimPrefix(f.Part+": "+f.Name, ": "))
+			names = append(names, strings.TrimSuffix(f.Name+" ("+f.Part+")", " ()"))
 		}
 		if more := len(names) - mostNames; more > 0 {
 			names = append(names[:mostNames], plural.Count(more, "other failure"))

@@ -1,9 +1,11 @@
 package serve_test
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -23,13 +25,14 @@ import (
 // saveHammer simulates a hammer into a folder, as if it had begun at a commit.
 func saveHammer(t *testing.T, dir, commit string, o hammer.Options) {
 	t.Helper()
-	o.World, o.Guards, o.Command = scenario.Simulation, []string{"none"}, "chaos hammer"
+	o.World, o.Command = scenario.Simulation, "chaos hammer"
+	o.Bubble = func(run func()) { vtime.Bubble(t, run) }
 	c, err := hammer.Plan(o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	batch, _ := c.Batch()
-	batch.World, batch.Jobs, batch.Dir, batch.Around = runner.Simulated, 1, dir, func(run func()) { vtime.Bubble(t, run) }
+	batch.World, batch.Jobs, batch.Dir, batch.Around = runner.Simulated, 1, dir, o.Bubble
 	batch.Machine = results.ThisMachine("simulated")
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
@@ -47,7 +50,7 @@ func saveHammer(t *testing.T, dir, commit string, o hammer.Options) {
 func TestTheTrendShowsEachLockOverTheNights(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	root, o := t.TempDir(), hammer.Defaults()
-	o.Locks, o.Faults = []string{"single"}, []string{"holder-crash"}
+	o.Locks, o.Faults, o.Guards = []string{"single"}, []string{"holder-crash"}, []string{"none"}
 	saveHammer(t, filepath.Join(root, "night1"), "1111111aaabbb", o)
 	o.TTL = 3 * time.Second
 	saveHammer(t, filepath.Join(root, "night2"), "<i>2222222", o)
@@ -58,7 +61,7 @@ func TestTheTrendShowsEachLockOverTheNights(t *testing.T) {
 		t.Fatal(err)
 	}
 	rest := page.String()
-	for _, words := range []string{"The lock single", "commit &lt;i&gt;2222222", "commit 1111111aaa,", "the holder dies", "back in 3.", "back in 1.", `href="./` + filepath.Base(root) + "/night2/hammer.html", "two holders: a server lost the lock", "Longest outage"} {
+	for _, words := range []string{`href="./` + filepath.Base(root) + "/night1/hammer.html", "/night2/hammer.html", "The lock single", "commit 1111111aaa,", "commit &lt;i&gt;2222222", "the holder dies", "back in 1.", "back in 3.", "two holders: a server lost the lock", "Faults that took effect"} {
 		var found bool
 		if _, rest, found = strings.Cut(rest, words); !found {
 			t.Fatalf("the trend lacks %q at its place:\n%s", words, page.String())
@@ -75,34 +78,91 @@ const deadLinks = `Array.from(document.links).filter((a) => {
 	return !box || box.height === 0 || box.top < -1 || box.top > innerHeight;
 }).map((a) => a.getAttribute("href"))`
 
-func TestThePageOfAHammerWorksAlone(t *testing.T) {
-	testtier.In(t, testtier.CI)
-	dir, o := t.TempDir(), hammer.Defaults()
-	o.Faults = []string{"pause", "restart", "minority-restart", "crash"}
+// collisions returns the visible texts of the pictures that overlap another one, leave their picture, or are tiny.
+const collisions = `Array.from(document.querySelectorAll("svg, .year")).filter((p) => p.checkVisibility()).flatMap((picture) => {
+	const frame = picture.getBoundingClientRect();
+	const labels = Array.from(picture.querySelectorAll("text, b, small")).filter((e) => e.textContent).map((e) => [e.textContent, e.getBoundingClientRect()]);
+	const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 0.5 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+	return labels.filter(([, box], i) => box.left < frame.left - 1 || box.right > frame.right + 1 || box.top < frame.top - 1 || box.height < 10 ||
+		labels.slice(0, i).some(([, other]) => overlap(box, other))).map(([words]) => words);
+})`
+
+// scrolling counts the elements that scroll sideways, with the page itself.
+const scrolling = `Array.from(document.querySelectorAll("html, .scroll, pre")).filter((e) => e.scrollWidth > e.clientWidth + 1).length`
+
+// mailedPage simulates a hammer, and returns the address of a copy of its page that has no other file beside it.
+func mailedPage(t *testing.T, o hammer.Options) string {
+	t.Helper()
+	dir := t.TempDir()
 	saveHammer(t, dir, "", o)
-	page, err := os.ReadFile(filepath.Join(dir, hammer.Page))
-	if err != nil {
-		t.Fatal(err)
-	}
 	mailed := filepath.Join(t.TempDir(), "mailed.html")
-	if err := os.WriteFile(mailed, page, 0o644); err != nil {
+	if err := os.Rename(filepath.Join(dir, hammer.Page), mailed); err != nil {
 		t.Fatal(err)
 	}
-	x := newTab(t)
-	for _, width := range []int64{1300, 390} {
-		x.do(t, chromedp.EmulateViewport(width, 844), chromedp.Navigate("file://"+mailed))
-		for js, want := range map[string]string{
-			"document.links.length >= 26": "true",
-			deadLinks:                     "",
-			"document.documentElement.scrollWidth <= innerWidth":                                                                                      "true",
-			"Array.from(document.querySelectorAll('td, svg')).some((e) => e.getBoundingClientRect().right > innerWidth)":                              "false",
-			"Array.from(document.querySelector('table').querySelectorAll('td')).filter((c) => !c.querySelector('a') && c.innerText !== 'n/a').length": "0",
-			"document.querySelectorAll('svg.porcupine').length >= 6":                                                                                  "true",
-		} {
-			if got := x.eval(t, js); got != want {
-				t.Errorf("at %d px, %s gives %s", width, js, got)
-			}
+	return "file://" + mailed
+}
+
+func (x *tab) expect(t *testing.T, where string, answers map[string]string) {
+	t.Helper()
+	for js, want := range answers {
+		if got := x.eval(t, js); got != want {
+			t.Errorf("%s, %s gives %q, expected %q", where, js, got, want)
 		}
 	}
-	x.checkRequests(t, "")
+}
+
+// checkLayout opens all that is folded, on a screen and on a phone.
+func (x *tab) checkLayout(t *testing.T, page string) {
+	t.Helper()
+	for _, width := range []int64{1280, 390} {
+		where := fmt.Sprint("at ", width, " px")
+		x.do(t, chromedp.EmulateViewport(width, 800), chromedp.Navigate("about:blank"), chromedp.Navigate(page))
+		x.expect(t, where, map[string]string{deadLinks: ""})
+		x.eval(t, `document.querySelectorAll("details").forEach((d) => d.open = true)`)
+		x.expect(t, where, map[string]string{
+			collisions: "",
+			scrolling:  "0",
+			`Array.from(document.querySelectorAll("svg")).filter((e) => e.checkVisibility()).length > 5`:                      "true",
+			`Array.from(document.querySelectorAll("td, svg")).some((e) => e.getBoundingClientRect().right > innerWidth)`:      "false",
+			`Array.from(document.querySelectorAll(".breaks td")).some((c) => !c.querySelector("a") && !/^(n.a|\d{2,})$/.test(c.innerText))`: "false",
+		})
+	}
+}
+
+func TestThePageOfAHammerFitsEachScreen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	one, six, random := hammer.Defaults(), hammer.Defaults(), hammer.Defaults()
+	one.Locks = []string{"sentinel"}
+	six.Locks, six.Guards = []string{"single", "single:hardened", "single-bare-del", "sentinel", "redsync-single", "redlock:hardened"}, []string{"none"}
+	random.Locks, random.Faults, random.For = []string{"sentinel"}, []string{"random"}, 2*time.Minute
+	for name, o := range map[string]hammer.Options{"one lock": one, "six locks": six, "random faults": random} {
+		t.Run(name, func(t *testing.T) {
+			page, x := mailedPage(t, o), newTab(t)
+			x.checkLayout(t, page)
+			x.checkRequests(t, "")
+		})
+	}
+}
+
+func TestTheFirstScreenOfAHammerHasTheAnswer(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	page, x := mailedPage(t, hammer.Defaults()), newTab(t)
+	x.do(t, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(page))
+	x.expect(t, "on the first screen", map[string]string{
+		`document.querySelector("h1").innerText`:                                                                                  "Take one Redis, and guard the data with a version number",
+		`document.querySelector(".opening").getBoundingClientRect().bottom <= innerHeight`:                                        "true",
+		`/budget: 53 min\s+one Redis\s+1 machine\s+\d+ min\s+✓ take this/.test(document.querySelector(".year").innerText)`:        "true",
+		`Array.from(document.querySelectorAll(".opening .for-screen .band-name"), (e) => e.textContent.replace(/\d/, "")).sort()`: "lease of w ends,pause,two holders,wrong write",
+	})
+	pages := func() int {
+		return len(regexp.MustCompile(`/Type /Page\b`).FindAll(ask(t, x, chromedp.PrintToPDF(chromedp.PDFPreferCSSPageSize())), -1))
+	}
+	if n := pages(); n < 1 || n > 4 {
+		t.Errorf("the page prints on %d pages", n)
+	}
+	x.eval(t, `document.querySelectorAll(".opening ~ *").forEach((e) => e.remove())`)
+	if n := pages(); n != 1 {
+		t.Errorf("the first screen prints on %d pages", n)
+	}
+	x.checkLayout(t, page)
 }

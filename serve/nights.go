@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"cmp"
 	"html/template"
 	"slices"
 
@@ -61,7 +62,8 @@ func lockTable(lock string, nights []night) document.Table {
 				rows = append(rows, document.Row{Label: c.Row, Cells: slices.Repeat([]document.Cell{{Text: "-"}}, len(nights))})
 			}
 			rows[i].Cells[column] = document.Cell{Text: c.Text}
-			if column > 0 && n.isWorseIn(c, nights[column-1]) {
+			isWorse := column > 0 && cmp.Or(n.Changes[n.hammer.Title()], n.Change()).Status == results.Failed
+			if isWorse && rows[i].Cells[column-1].Text != c.Text { // a known failure gets no colour
 				rows[i].Cells[column] = document.Cell{Text: c.Text, Count: "changed", Tone: document.Tone(c.Tone)}
 			}
 		}
@@ -71,13 +73,6 @@ func lockTable(lock string, nights []night) document.Table {
 	}
 	t.Groups = [][]document.Row{slices.DeleteFunc(rows, neverHappened)}
 	return t
-}
-
-// isWorseIn reports whether a red night has a cell with a worse colour than the night before. Known failures get none.
-func (n night) isWorseIn(c results.Cell, before night) bool {
-	wasAlike := func(old results.Cell) bool { return old.Lock == c.Lock && old.Row == c.Row && old.Tone == c.Tone }
-	isGood := c.Tone == "" || c.Tone == string(document.Good)
-	return n.Change().Status == results.Failed && !isGood && !slices.ContainsFunc(before.hammer.Table, wasAlike)
 }
 
 // commits names the commit of the user's repository, and that of chaos.

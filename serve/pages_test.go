@@ -179,10 +179,8 @@ func TestTrend(t *testing.T) {
 	writeSummary(t, root, "20260104-100000-a", "", "single safe x")
 	s := server(t, root)
 	body := page(t, s, "/trend?suite=quick&world=sim")
-	expectText(t, "the trend", body, "Suite quick on sim over time", `suite=full&#43;%26&#43;more`, "4 runs, 2 as expected, 1 not as expected, 1 inconclusive, 0 failed; 2 broken in total",
-		"2 runs, 1 as expected, 0 not as expected, 0 inconclusive, 1 failed; 0 broken in total",
-		`<rect class="expected" x="4.00" y="90.00" width="32.00" height="90.00"/><rect class="unexpected" x="4.00" y="45.00" width="32.00" height="45.00"/><rect class="inconclusive" x="4.00" y="0.00" width="32.00" height="45.00"/>`,
-		`<polyline class="violations" points="20.00,90.00 60.00,180.00"/>`, "not 20260104")
+	expectText(t, "the trend", body, "Suite quick on sim over time", `suite=full&#43;%26&#43;more`,
+		"<td>4</td><td>2</td><td>1</td><td>1</td><td>0</td><td>2</td>", "<td>2</td><td>1</td><td>0</td><td>0</td><td>1</td><td>0</td>", "not 20260104")
 	expectText(t, "without a choice", page(t, s, "/trend"), "Suite full &amp; more on sim")
 	expectText(t, "of nothing", page(t, s, "/trend?suite=x&world=sim"), "No such suite has been run")
 

@@ -85,7 +85,7 @@ func junitStatus(t *testing.T, text string) results.Status {
 	return results.Passed
 }
 
-var trendMark = regexp.MustCompile(`<a class="(passed|failed|incomplete)"`)
+var trendMark = regexp.MustCompile(`<a class="(passed|known|failed|incomplete)"`)
 
 // trendOf returns the marks of the first strip of each series.
 func trendOf(page string) (marks []string) {
@@ -257,8 +257,9 @@ func (s sample) isRead(t *testing.T, dir string, want results.Status, gap string
 	if r := all.Result; err != nil || r.Kind != s.kind || r.Subject == "" || r.Answer == "" || r.Complete != (gap == "") || r.Status() != want {
 		t.Errorf("JSON of %s: %v: %+v", dir, err, r)
 	}
-	if marks := trendOf(reported(t, root, "--trend")); len(marks) != 1 || marks[0] != string(want) {
-		t.Errorf("the trend of %s has %q, expected %s", dir, marks, want)
+	mark := strings.Replace(string(want), "failed", "known", 1) // a first result is not worse than another
+	if marks := trendOf(reported(t, root, "--trend")); len(marks) != 1 || marks[0] != mark {
+		t.Errorf("the trend of %s has %q, expected %s", dir, marks, mark)
 	}
 	index := served(t, root, "/")
 	contains(t, "the list", strings.ToLower(index), ">"+strings.Replace(string(want), "incomplete", "inconclusive", 1)+"<")

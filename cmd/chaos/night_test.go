@@ -110,6 +110,27 @@ func TestFiveNights(t *testing.T) {
 	}
 }
 
+// The trend agrees with compare --fail-on new, for a search and for scenarios.
+func TestOnlyANewFailureMakesANightRed(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	for failure, night := range map[string]func(lock string) []string{
+		"New: release-ignores-owner (search ours).": func(lock string) []string { return []string{"run", suiteFile(t, searchOf(lock))} },
+		"New: single (before) and single-bare-del":  func(lock string) []string { return []string{"run", suiteFile(t, ""), "--lock", lock} },
+	} {
+		root := t.TempDir()
+		for _, lock := range []string{"single-bare-del", "single-bare-del", "single", "single-bare-del"} {
+			command(t, append(night(lock), "--on", "sim", "--results", root)...).run(t)
+		}
+		for where, page := range map[string]string{"report": reported(t, root, "--trend"), "serve": served(t, root, "/trend")} {
+			if got := trendOf(page); !slices.Equal(got, []string{"known", "known", "passed", "failed"}) {
+				t.Errorf("the trend of %s is %q", where, got)
+			}
+			contains(t, where, page, failure, "nothing new")
+		}
+	}
+}
+
 func TestKilledNightIsIncomplete(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()

@@ -416,7 +416,7 @@ func TestReleasedNightsOpen(t *testing.T) {
 		r.chaos(0, answer, "report", "nights/latest")
 		r.chaos(results.ExitUnexpected, answer, "run", "night.yaml", "--on", "sim", "--results", "today")
 		r.chaos(0, "", "compare", "nights/latest", "today/latest", "--fail-on", "new")
-		r.chaos(0, `<a class="failed"`, "report", "nights", "--trend")
+		r.chaos(0, `<a class="known"`, "report", "nights", "--trend")
 		r.chaos(results.ExitUnexpected, "0 of 1 test", "run", "--failed", "--results", "nights")
 	})
 }

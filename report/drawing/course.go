@@ -223,7 +223,7 @@ func (k Course) draw(c *canvas) {
 	}
 	for _, t := range roundValues(k.From/unit, k.To/unit, min(8, int(k.Width/70)), 0.01) {
 		c.tag("path", "d", fmt.Sprintf("M%s %sv4", px(k.x(t*unit)), px(bottom)), "class", "ask")
-		c.text(k.x(t*unit), bottom+15, "mute mid", number(t, 2)+" "+name)
+		c.text(k.x(t*unit), bottom+17, "mute mid", number(t, 2)+" "+name)
 	}
 	for _, p := range k.Panels {
 		top += p.gap()

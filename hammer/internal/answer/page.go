@@ -30,7 +30,7 @@ func Page(r *tally.Result, dir string) document.Document {
 		panel("panel", "What does a year cost?", t.yearChart(), onYear),
 		t.bestPicture(dir, onLock),
 	)
-	breaks := slices.Concat(one(t.whatBreaks()), aside(joined(t.shortLegend(), t.onPorcupine(), "Each cell links to its evidence.")))
+	breaks := slices.Concat(one(t.whatBreaks()), aside(joined(t.shortLegend(), t.onPorcupine())))
 	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + pageCSS, Blocks: slices.Concat(
 		aside(heading(r)),
 		lead,
