@@ -134,6 +134,7 @@ func TestThePageOfAHammerFitsEachScreen(t *testing.T) {
 	one, six, random := hammer.Defaults(), hammer.Defaults(), hammer.Defaults()
 	one.Locks = []string{"sentinel"}
 	six.Locks, six.Guards = []string{"single", "single:hardened", "single-bare-del", "sentinel", "redsync-single", "redlock:hardened"}, []string{"none"}
+	six.Assume = []string{"crashes=0/year", "hangs=0/year", "cuts=0/year", "splits=0/year", "jumps=0/year", "upgrades=0/year"} // a quick year
 	random.Locks, random.Faults, random.For = []string{"sentinel"}, []string{"random"}, 2*time.Minute
 	for name, o := range map[string]hammer.Options{"one lock": one, "six locks": six, "random faults": random} {
 		t.Run(name, func(t *testing.T) {

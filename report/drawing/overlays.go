@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/checker/timeline"
-	"lockchaos/internal/targets"
+	grouped "lockchaos/internal/targets"
 )
 
 // Drawings across all lanes: the intervals of faults and the numbers of moments.
@@ -31,7 +31,7 @@ func (p *picture) placeFaults() {
 }
 
 func faultLabel(f timeline.Fault) string {
-	label := f.Name + " " + shortTargets(f.Targets)
+	label := f.Name + " " + targets(f.Targets)
 	if !f.Proved {
 		label += " (no proven effect)"
 	}
@@ -41,9 +41,9 @@ func faultLabel(f timeline.Fault) string {
 	return label
 }
 
-// shortTargets lists the targets of a fault. It combines links if possible: "w1>n1", "w1>n2" becomes
+// targets lists the targets of a fault. It combines links if possible: "w1>n1", "w1>n2" becomes
 // "w1 > n1, n2".
-func shortTargets(all []string) string {
+func targets(all []string) string {
 	var near, far []string
 	for _, t := range all {
 		a, b, link := strings.Cut(t, ">")
@@ -58,7 +58,7 @@ func shortTargets(all []string) string {
 		}
 	}
 	if len(near)*len(far) != len(all) || len(all) == 0 {
-		return targets.Words(all)
+		return grouped.Words(all)
 	}
 	return strings.Join(near, ", ") + " > " + strings.Join(far, ", ")
 }
