@@ -105,6 +105,14 @@ func TestAReviewOpensWithTheAnswer(t *testing.T) {
 	}
 }
 
+func TestThePageListsTheUsersSettingsOnce(t *testing.T) {
+	c, settings := saved(t), []string{"Sentinel ran with: quorum 2."}
+	c.result.RedisSettings, c.result.Rows[0].Settings = settings, settings
+	if n := strings.Count(written(t, c, "html", ""), settings[0]); n != 1 {
+		t.Errorf("the page has them %d times", n)
+	}
+}
+
 func TestProofsAreInTheOrderOfTime(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()

@@ -259,7 +259,7 @@ func (u *upstream) decidingEvents() string {
 				words = append(words, "by", e.Host)
 			}
 		case e.Fault != nil:
-			words = []string{"chaos:", e.Fault.Name, e.Fault.Step, strings.Join(e.Fault.Targets, " ")}
+			words = []string{"chaos:", e.Fault.Name, e.Fault.Step, targets.Words(e.Fault.Targets)}
 		}
 		text += fmt.Sprintf("%9.1f ms  %s\n", float64(e.T)/float64(time.Millisecond), clean.Line(strings.Join(strings.Fields(strings.Join(words, " ")), " "), maxWords))
 	}

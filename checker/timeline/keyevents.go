@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
 	"lockchaos/history"
+	"lockchaos/internal/targets"
 )
 
 // LaneResource is the lane for moments at the resource.
@@ -91,9 +92,9 @@ func (s *storyteller) event(e *history.Event, id string) {
 
 func (s *storyteller) fault(e *history.Event) {
 	lane, whom := "", ""
-	if targets := s.r.Targets(e.Fault.ID); len(targets) > 0 {
-		lane, _, _ = strings.Cut(targets[0], ">")
-		whom = " " + strings.Join(targets, ", ")
+	if hit := s.r.Targets(e.Fault.ID); len(hit) > 0 {
+		lane, _, _ = strings.Cut(hit[0], ">")
+		whom = " " + targets.Words(hit)
 	}
 	what := e.Fault.Name + " starts" + strings.Replace(whom, " ", " on ", 1)
 	switch {

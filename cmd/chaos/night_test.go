@@ -114,13 +114,17 @@ func TestFiveNights(t *testing.T) {
 func TestOnlyANewFailureMakesANightRed(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	for failure, night := range map[string]func(lock string) []string{
-		"New: release-ignores-owner (search ours).": func(lock string) []string { return []string{"run", suiteFile(t, searchOf(lock))} },
-		"New: single (before) and single-bare-del":  func(lock string) []string { return []string{"run", suiteFile(t, ""), "--lock", lock} },
+	for failure, night := range map[string]func(isBad bool) string{
+		"New: release-ignores-owner (search ours).": func(isBad bool) string { return suiteFile(t, searchOf(choose(isBad, "single", "single-bare-del"))) },
+		"New: single × none, own.": func(isBad bool) string {
+			file := suiteFile(t, "")
+			write(t, filepath.Join(filepath.Dir(file), "own.yaml"), ownScenario(isBad))
+			return file
+		},
 	} {
 		root := t.TempDir()
-		for _, lock := range []string{"single-bare-del", "single-bare-del", "single", "single-bare-del"} {
-			command(t, append(night(lock), "--on", "sim", "--results", root)...).run(t)
+		for _, isBad := range []bool{true, true, false, true} {
+			command(t, "run", night(isBad), "--on", "sim", "--results", root).run(t)
 		}
 		for where, page := range map[string]string{"report": reported(t, root, "--trend"), "serve": served(t, root, "/trend")} {
 			if got := trendOf(page); !slices.Equal(got, []string{"known", "known", "passed", "failed"}) {

@@ -105,7 +105,7 @@ func TestTrend(t *testing.T) {
 		t.Fatal(dirs, err)
 	}
 	c := command(t, "report", root, "--trend")
-	c.expect(t, results.ExitExpected, "<svg", `href="./`+dirs[0].Name()+`/report.html"`)
+	c.expect(t, results.ExitExpected, `<a class="passed" href="./`+dirs[0].Name()+`/report.html"`)
 	if strings.Contains(c.out.String(), `href="/`) {
 		t.Error("a link needs a server")
 	}

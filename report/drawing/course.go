@@ -68,7 +68,7 @@ const (
 	titleTall   = 24.0
 	labelTall   = 19.0
 	stripTall   = 3.0
-	panelGap    = 16.0
+	panelGap    = 22.0
 	timesTall   = 22.0
 )
 
@@ -293,7 +293,7 @@ func (k Course) drawPanel(c *canvas, p Panel, top float64) {
 			rule(y(t.At))
 			c.text(courseLeft-5, y(t.At)+3.5, "mute end", t.Label)
 		}
-		c.text(courseLeft+2, top-3, "halo", p.Name)
+		c.text(2, top-9, "halo", p.Name)
 	}
 	for _, b := range p.Bars {
 		c.tag("rect", "x", k.x(b.From), "y", top+3, "width", max(k.x(b.To)-k.x(b.From), 1.5), "height", p.Height-6, "class", fmt.Sprintf("hold%d", b.Colour))

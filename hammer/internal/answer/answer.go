@@ -129,8 +129,9 @@ func (t table) settings() []string {
 	s := t.r.Settings
 	all := []string{fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.",
 		duration.Exact(s.TTL), workOf(s), duration.Exact(s.Rest), s.Seed, duration.Exact(s.Retry))}
+	isNoted := func(sentence string) bool { return slices.Contains(notes(t.r), sentence) }
 	for _, l := range t.locks {
-		words := joined(l.Settings...)
+		words := joined(slices.DeleteFunc(slices.Clone(l.Settings), isNoted)...)
 		if rest, hasSeries := strings.CutPrefix(words, l.Series+" "); hasSeries {
 			words = l.Name + " " + rest
 		}
@@ -140,15 +141,6 @@ func (t table) settings() []string {
 		all = append(all, words)
 	}
 	return append(all, versions.Of(t.r.Machine, t.r.Started))
-}
-
-// counted has the counts that the table leaves out.
-func (t table) counted() []document.Block {
-	if !t.hasFaults() {
-		return nil
-	}
-	return append(one(t.grid("Counts", t.writeCounts())),
-		document.Paragraph{Text: "These counts mostly measure for how long each fault lasted, so they do not rank the locks.", Style: document.Aside})
 }
 
 func (t table) method() []string {

@@ -30,7 +30,7 @@ func Page(r *tally.Result, dir string) document.Document {
 		panel("panel", "What does a year cost?", t.yearChart(), onYear),
 		t.bestPicture(dir, onLock),
 	)
-	breaks := slices.Concat(one(t.whatBreaks()), aside(joined(t.shortLegend(), t.onPorcupine())))
+	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(joined(t.shortLegend(), t.onPorcupine())))
 	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + pageCSS, Blocks: slices.Concat(
 		aside(heading(r)),
 		lead,
@@ -48,6 +48,16 @@ func Page(r *tally.Result, dir string) document.Document {
 
 func panel(class, heading string, blocks ...[]document.Block) []document.Block {
 	return one(document.Details{Class: class, Summary: heading, Blocks: slices.Concat(blocks...)})
+}
+
+// withMachines gives each lock its number of machines, unless the chart of the year has them.
+func (t table) withMachines(g document.Table) document.Table {
+	for i, l := range t.locks {
+		if l.Machines > 0 && !hasCosts(t.r.Year) {
+			g.Columns[i].Variant = plural.Count(l.Machines, "machine")
+		}
+	}
+	return g
 }
 
 // yearTermsOrFold leaves the reason for a missing year in sight.
@@ -76,7 +86,7 @@ func (t table) title() string {
 	case y != nil && y.Take != "":
 		return strings.TrimSuffix("Take "+y.Take+", and "+guard, ", and ")
 	case y != nil && len(y.Candidates()) > 0:
-		return "No lock fits a budget of " + rough(y.Budget.Minutes()) + " minutes without work a year"
+		return "No measured lock fits a budget of " + rough(y.Budget.Minutes()) + " minutes without work a year"
 	case broken == nil && t.r.Staging != nil:
 		return "No two workers had the lock at once on your Redis"
 	case broken == nil && !t.hasFaults():
@@ -167,7 +177,7 @@ func (t table) yearChart() []document.Block {
 	}
 	most := 1.15 * y.Budget.Minutes()
 	for _, col := range y.Columns {
-		most = min(max(most, col.Without.Mean), 3*y.Budget.Minutes()) // a longer bar would make the others too small
+		most = min(max(most, 1.02*col.Without.Mean), 3*y.Budget.Minutes()) // a longer bar would make the others too small
 	}
 	percent := func(minutes float64) float64 { return 100 * min(1, minutes/max(most, 1e-9)) }
 	chart := fmt.Sprintf(`<div class="year" style="--budget:%.1f%%"><div><small>minutes without work</small><span class="budget"><b>budget: %s min</b></span></div>`,

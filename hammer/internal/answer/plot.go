@@ -95,7 +95,7 @@ func (t table) plots() (all []document.Block) {
 			all = append(all, t.plot(l, wide))
 		}
 	}
-	return slices.Concat(aside(plotKey(t.r)), all, t.counted())
+	return append(aside(plotKey(t.r)), all...)
 }
 
 // Figure returns the plots of the first lock as a complete SVG file.
@@ -120,11 +120,10 @@ func timeline(r *tally.Result, x *tally.Exhibit) document.Figure {
 		return document.Figure{}
 	}
 	k := drawing.Course{Width: halfWide, From: ms(t.From), To: ms(t.To), Panels: append(lanes(x), values(r, t))}
-	if t.Fault != nil && t.Fault.To.Milliseconds() >= t.From {
-		k.Bands = append(k.Bands, faultBand(*t.Fault))
-	}
-	for _, b := range x.Bands {
-		k.Bands = append(k.Bands, faultBand(b))
+	for _, b := range append(slices.Clip(x.Bands), *cmp.Or(t.Fault, new(tally.Band))) {
+		if b.Kind != "" && b.To.Milliseconds() >= t.From {
+			k.Bands = append(k.Bands, faultBand(b))
+		}
 	}
 	if s := x.Standstill; s.To > s.From && s.Outcome != tally.Held && s.Outcome != tally.Slow {
 		k.Bands = append(k.Bands, standstillBand(s))

@@ -293,7 +293,7 @@ func (t table) dataCell(row *tally.Row) cell {
 // hasFaults is set if the counts of writes mostly measure for how long we left a fault on.
 func (t table) hasFaults() bool { return len(t.r.Kinds()) > 0 || t.r.IsRandom() }
 
-// measures has the numbers that compare locks. With faults, the cells have the outages, and the page the counts.
+// measures has the numbers that compare locks. With faults, the cells have the outages.
 func (t table) measures() []line {
 	if t.hasFaults() && t.r.HasTries() {
 		return nil
@@ -303,16 +303,6 @@ func (t table) measures() []line {
 
 func (t table) speed() line {
 	return t.guardLine(0, capital(writes(t.r))+" a second", t.guards()[0], speedCell)
-}
-
-// writeCounts has the counts that the table leaves out.
-func (t table) writeCounts() (all []line) {
-	for _, g := range t.guards() {
-		all = append(all, t.guardLine(0, "Wrong writes "+withGuard(g), g, func(row *tally.Row) cell {
-			return cell{Text: fmt.Sprintf("%d of %d", row.WrongWrites, row.Added)}
-		}))
-	}
-	return append(all, t.speed())
 }
 
 // outageCell includes the tries that broke, and the times between the faults.
