@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/hammer/internal/answer"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/testtier"
 )
