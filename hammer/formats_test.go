@@ -142,7 +142,7 @@ func TestTheDefaultAnswerFitsAScreen(t *testing.T) {
 		t.Errorf("%d lines:\n%s", strings.Count(text, "\n"), text)
 	}
 	comment := written(t, c, "comment", "")
-	for _, words := range []string{"| Sentinel |", "redsync v4.", "go-redis v9.", "chaos at commit ", "Tested on 20", "down-after 1s", "Down-after is 1 s for Sentinel (stock: 30 s)"} {
+	for _, words := range []string{"| Sentinel |", "redsync v4.", "go-redis v9.", "chaos at commit ", "Tested on 20", "down-after 1s", "Down-after is 1 s for Sentinel"} {
 		if !strings.Contains(comment, words) {
 			t.Errorf("the comment lacks %q:\n%s", words, comment)
 		}

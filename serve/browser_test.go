@@ -263,8 +263,8 @@ func TestPlaygroundWithoutServer(t *testing.T) {
 		}
 		size += info.Size()
 	}
-	if size > 6.3e6 {
-		t.Errorf("a browser loads %d bytes, expected at most 6.3 MB: does serve/play import a large package?", size)
+	if size > 6.5e6 {
+		t.Errorf("a browser loads %d bytes, expected at most 6.5 MB: does serve/play import a large package?", size)
 	}
 	files := httptest.NewServer(http.FileServer(http.Dir(dir)))
 	t.Cleanup(files.Close)

@@ -22,9 +22,10 @@ var specialSteps = map[string]struct {
 }{
 	// Package hammer runs the whole experiment in this tier, and compares the transcript with a saved call.
 	"hammer": {varies: true, flags: "--faults pause --for 5s"},
-	"hammer --faults random --on sim --for 24h --guard none": {varies: true, flags: "--for 1m"},
-	"run single/pause-after-acquire --guard none,fence-read": {varies: true},
-	"replay lost.zip --lock redlock":                         {code: results.ExitUnexpected},
+	"hammer --faults random --on sim --for 24h --guard none":                 {varies: true, flags: "--for 1m"},
+	"hammer --on sim --ttl 30s --work 200ms --workers 10 --assume deaths=1h": {flags: "--faults crash --locks single"},
+	"run single/pause-after-acquire --guard none,fence-read":                 {varies: true},
+	"replay lost.zip --lock redlock":                                         {code: results.ExitUnexpected},
 }
 
 // A reader can type the commands of the README and then those of the tutorial, in one folder.

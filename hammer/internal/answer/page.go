@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"html"
@@ -84,7 +85,7 @@ func (t table) title() string {
 	case status != results.Passed:
 		return "Inconclusive: this test lacks evidence"
 	case y != nil && y.Take != "":
-		return strings.TrimSuffix("Take "+y.Take+", and "+guard, ", and ")
+		return "Take " + y.Take + ", and " + cmp.Or(guard, "guard the data")
 	case y != nil && len(y.Candidates()) > 0:
 		return "No measured lock fits a budget of " + rough(y.Budget.Minutes()) + " minutes without work a year"
 	case broken == nil && t.r.Staging != nil:
