@@ -240,7 +240,7 @@ func (l *Lab) times(a Assumption) int {
 
 // refine triples each sample whose standard error matters for the year, such as one that met a rare and long outage.
 func (l *Lab) refine(all []*sample, c *calm, offset float64) (added []*try) {
-	const leastError, leastShare = 9.0, 0.06 // seconds in a year, and of all of them
+	const leastError, leastShare = 5.0, 0.05 // seconds in a year, and of all of them
 	const fewBroken = 12                     // tries, which give a wide interval for two holders
 	var total float64
 	errorOf := map[*sample]float64{}
