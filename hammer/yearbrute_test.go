@@ -148,9 +148,11 @@ func (s bruteSetting) check(t *testing.T) (fewestBroken float64) {
 		y, p := yearAlone(t, o), yearPlan{bubble: o.Bubble}
 		var minutes, broken, below, above float64
 		for _, a := range y.Assumed {
-			const tries = 30
-			var without [tries]float64
-			var broke [tries]bool
+			tries := 30
+			if l.text == "sentinel" { // only a third of them hit the master
+				tries = 90
+			}
+			without, broke := make([]float64, tries), make([]bool, tries)
 			err := eachNumber(t.Context(), runtime.GOMAXPROCS(0), tries, func(i int) error {
 				sc, from, err := s.scenario(l, a, i)
 				if err != nil {
@@ -173,11 +175,12 @@ func (s bruteSetting) check(t *testing.T) (fewestBroken float64) {
 					n++
 				}
 			}
-			t.Logf("  %s, %s: %.1f s, %d of %d broke", l.text, a.Fault, sum/tries, n, tries)
+			t.Logf("  %s, %s: %.1f s, %d of %d broke", l.text, a.Fault, sum/float64(tries), n, tries)
 			rate := stats.NewRate(n, tries)
-			minutes += times * sum / tries / 60
-			broken += times * float64(n) / tries
-			below, above = math.Hypot(below, times*(float64(n)/tries-rate.Low)), math.Hypot(above, times*(rate.High-float64(n)/tries))
+			minutes += times * sum / float64(tries) / 60
+			share := float64(n) / float64(tries)
+			broken += times * share
+			below, above = math.Hypot(below, times*(share-rate.Low)), math.Hypot(above, times*(rate.High-share))
 		}
 		col := y.Columns[0]
 		t.Logf("%s: %.1f minutes, by brute force %.1f; two holders %.2f (%.2f to %.2f), by brute force %.2f (%.2f to %.2f)",

@@ -71,7 +71,7 @@ func oddsCommand() *cobra.Command {
 	flags.StringVar(&f.PausesColumn, "pauses-column", "", "the column of the pauses file, if you give two files")
 	flags.StringVar(&f.Decimal, "decimal", "", "point or comma; with comma, 1,234 in a file means 1.234")
 	flags.StringVar(&f.Restarts, "restarts", "", "how often one server restarts and loses its locks, such as 2/year")
-	flags.StringVar(&f.BareMajority, "bare-majority", "", "with --lock redlock: the share of holders with only 3 of 5 servers, as hammer prints it: 171/7732 or 2.2% (default: 2.2%)")
+	flags.StringVar(&f.BareMajority, "bare-majority", "", "with --lock redlock: the share of holders with only 3 of 5 servers, as the page of hammer has it: 171/7732 or 2.2% (default: 2.2%)")
 	flags.StringVar(&f.Failovers, "failovers", "", "with --lock sentinel: how often a replica becomes the master, such as 4/year")
 	flags.DurationVar(&f.Lag, "lag", 0, "how far the replica lags behind the master at a failover")
 	flags.DurationVar(&f.Downtime, "downtime", 0, "how long no worker can get a lock after a restart or a failover (default: 0, which gives the most double runs)")

@@ -30,7 +30,7 @@ locks-merge-request:
   artifacts:
     reports: {junit: results/new/*/report.junit.xml}
   script:
-    # LOCKS_TOKEN is a project access token with the scope api.
+    # LOCKS_TOKEN is a project or personal access token with the scope api.
     - python3 locks/last_night.py
     - |
       run=0 new=0

@@ -156,7 +156,8 @@ func (m *Meter) slower(fault Period, x Lasting) float64 {
 		waits = append(waits, gap.Length())
 	}
 	took, usual := work/n+Median(waits), max(work/n+wait, time.Microsecond)
-	if hasService := x.WorkersDown+m.workersAway(fault) == 0; hasService && len(jobs) >= leastSlowJobs && isSlow(took, usual) {
+	isTypical := x.WorkersDown+m.workersAway(fault) == 0 && len(jobs) >= leastSlowJobs
+	if isTypical && isSlow(took, usual) && took >= usual+Prompt/2 { // the retries of a client can explain less
 		return float64(took) / float64(usual)
 	}
 	return 0

@@ -140,3 +140,23 @@ func TestASilentServerIsWatchedBeyondTheTimeout(t *testing.T) {
 		t.Errorf("a dead server: %v to %v; a silent one: %v to %v", dead, deadAtMost, silent, silentAtMost)
 	}
 }
+
+// rarely has a job each two seconds.
+func (s *story) rarely(from, to, wait int) *story {
+	for at := from; at < to; at += 2000 {
+		s.jobs(at, at+wait+60, wait, "w1")
+	}
+	return s
+}
+
+func TestTheCostOfAFaultForWorkersThatMostlyRest(t *testing.T) {
+	fault, window := Period{10000 * ms, 20000 * ms}, Period{10000 * ms, 30000 * ms}
+	for wait, want := range map[int]struct{ without, slow time.Duration }{1: {}, 200: {}, 400: {0, 10 * time.Second}, 800: {4 * time.Second, 6 * time.Second}} {
+		s := new(story).rarely(0, 10000, 1).with("10000 fault f1 pause-node start n1", "20000 fault f1 pause-node healed n1")
+		m := s.rarely(10100, 20000, wait).rarely(20100, 30000, 1).meter(t)
+		without, goesOn := m.Without(window, window)
+		if slow := m.Slow(window, fault, fault.Length()); without != want.without || slow != want.slow || goesOn {
+			t.Errorf("a wait of %d ms: %s without work, %s slow, expected %v", wait, without, slow, want)
+		}
+	}
+}

@@ -241,7 +241,7 @@ func (l *Lab) times(a Assumption) int {
 // refine triples each sample whose standard error matters for the year, such as one that met a rare and long outage.
 func (l *Lab) refine(all []*sample, c *calm, offset float64) (added []*try) {
 	const leastError, leastShare = 5.0, 0.05 // seconds in a year, and of all of them
-	const fewBroken = 12                     // tries, which give a wide interval for two holders
+	const fewBroken = 16                     // tries, which give a wide interval for two holders
 	var total float64
 	errorOf := map[*sample]float64{}
 	for _, x := range all {
@@ -257,8 +257,9 @@ func (l *Lab) refine(all []*sample, c *calm, offset float64) (added []*try) {
 		}
 	}
 	for _, x := range all {
-		isRare := len(x.tries) < fewBroken && slices.ContainsFunc(x.tries, func(t *try) bool { return t.hasBroke })
-		if errorOf[x] > max(leastError, leastShare*total) || isRare && !x.isLong {
+		matters := x.stratum == exposed || c.share(x.stratum) > 0.2
+		isRough := len(x.tries) < fewBroken && matters && !x.isLong && slices.ContainsFunc(x.tries, (*try).mayBreak)
+		if errorOf[x] > max(leastError, leastShare*total) || isRough {
 			added = append(added, x.draw(c, 2*len(x.tries), offset)...)
 		}
 	}
@@ -325,11 +326,10 @@ func (l *Lab) costOf(a Assumption, c *calm, samples []*sample) Cost {
 
 // chanceIn returns the chance that a fault strikes in the stratum of a sample, and causes two holders. If no try has
 // shown that, the bound rests on what two holders need: an exposed moment, or a reply that leaves less of the lease
-// than a job takes. A failover comes later than its fault, so with Sentinel each exposed moment counts in full.
+// than a job takes. A failover can leave two masters, whatever the moment was.
 func (l *Lab) chanceIn(x *sample, c *calm) Estimate {
-	broken, isClose := 0, false
+	broken := 0
 	for _, t := range x.tries {
-		isClose = isClose || t.isClose
 		if t.hasBroke {
 			broken++
 		}
@@ -340,11 +340,8 @@ func (l *Lab) chanceIn(x *sample, c *calm) Estimate {
 		weight = c.exposure()
 	}
 	switch {
-	case broken > 0:
-	case x.stratum == exposed && l.Lock.System.Sentinels > 0:
-		rate.High = 1
-	case x.stratum == exposed:
-	case isClose:
+	case x.stratum == exposed, slices.ContainsFunc(x.tries, (*try).mayBreak):
+	case slices.ContainsFunc(x.tries, func(t *try) bool { return t.isClose }):
 		rate.High = min(rate.High, 2*l.work().Seconds()/l.ttl().Seconds())
 	default:
 		return Estimate{}

@@ -147,8 +147,11 @@ type outcome struct {
 	slope    Loss
 	hasBroke bool
 	// isClose is set if a late reply has used up most of a lease.
-	isClose bool
+	isClose     bool
+	hasFailover bool
 }
+
+func (t *try) mayBreak() bool { return t.hasBroke || t.hasFailover }
 
 // longestWindow is the length of a fault beyond which we take any state for steady.
 const longestWindow = time.Hour
@@ -198,6 +201,7 @@ func (l *Lab) measureUntil(t *try, horizon, recovery time.Duration) (goesOn bool
 	}
 	isLate := func(g *facts.Grant) bool { return g.Ret().Validity < l.ttl()/2 }
 	t.outcome = outcome{hasBroke: l.hasTwoHolders(r), isClose: slices.ContainsFunc(lockOf(r).Grants, isLate)}
+	t.hasFailover = slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Kind == history.Master })
 	without, goesOn := m.Without(window, window)
 	t.loss.Without = without.Seconds()
 	for _, life := range livesOf(all) {
