@@ -72,7 +72,10 @@ def sentinel_client(package: str, init: dict[str, Any], **options: Any) -> Any:
     async def discover_async(name: str) -> tuple[str, int]:
         return proxy_of(await discover(name))
 
-    sentinel.discover_master = discover_async if package == "redis.asyncio" else lambda name: proxy_of(discover(name))
+    if package == "redis.asyncio":
+        sentinel.discover_master = discover_async
+    else:
+        sentinel.discover_master = lambda name: proxy_of(discover(name))
     return sentinel.master_for(group["master"])
 
 

@@ -98,8 +98,10 @@ func belongTogether(first, second Block) bool {
 	_, isDetails := first.(Details)
 	code, isCode := second.(Code)
 	_, isTable := first.(Table)
-	_, isLegend := second.(Paragraph)
-	return isDetails || isCode && code.Label == "" || (isSmall(first) || isTable && isLegend) && isSmall(second)
+	_, isProse := second.(Paragraph)
+	before, _ := first.(Paragraph)
+	isLegend, followsDecision := isTable && isProse, before.Style == Key && isCode
+	return isDetails || isCode && code.Label == "" || (isSmall(first) || isLegend || followsDecision) && isSmall(second)
 }
 
 func length(text string) int { return utf8.RuneCountInString(text) }

@@ -67,6 +67,13 @@ func (t table) shortLegend() (words string) {
 	if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Tries().With(tally.Broke)) > 0 }) {
 		words = "broke: two workers had the lock."
 	}
+	if t.hasShortTimeouts() {
+		words = "broke: two holders. held: one, but the work may have stopped."
+	}
+	needsLongerLease := func(l *tally.Lock) bool { return t.faultCell(l, plan.LaggingCrash).Text == t.notAtLease() }
+	if slices.ContainsFunc(t.locks, needsLongerLease) {
+		words = joined(words, t.notAtLease()+": only if the lease outlasts the down-after.")
+	}
 	if t.onStuckFences() != nil {
 		words = joined(words, "stuck: the fence refused every worker.")
 	}

@@ -188,7 +188,14 @@ func (t table) yearChart() []document.Block {
 		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track"><i style="width:%.1f%%"></i></span><span><b>%s</b> <small>%s</small></span></div>`,
 			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), percent(col.Without.Mean), minutes, verdict)
 	}
-	caption := "The fewest machines within the budget win. " + yearSettings(y) + " We assume how often machines fail."
+	caption := "The fewest machines within the budget win. " + yearSettings(y) + " We assume how often machines fail"
+	if a := y.AssumptionOf(year.Cost{Fault: year.Death.Name}); a.Rate > 0 {
+		caption += ", such as " + withLength(a) + " a year"
+	}
+	caption += "."
+	if slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.IsRecipe }) {
+		caption += " Our recipe gives redsync circuit breakers."
+	}
 	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
 }
 

@@ -187,7 +187,7 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 	switch s := t.r.Settings; {
 	case worst == tally.Broke && k == plan.LaggingCrash && s.LaggingTTL != s.TTL:
 		if c.Text = "broke at " + duration.Exact(s.LaggingTTL); s.TTL <= l.DownAfter { // the lease then ends before a failover
-			c = cell{Text: "not at " + duration.Exact(s.TTL)}
+			c = cell{Text: t.notAtLease()}
 		}
 	case worst == tally.Broke:
 		c.Text += " " + count
@@ -200,6 +200,8 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 	}
 	return c
 }
+
+func (t table) notAtLease() string { return "not at " + duration.Exact(t.r.Settings.TTL) }
 
 // outcomeCell takes the tries with that outcome.
 func (t table) outcomeCell(o tally.Outcome, tries tally.Cell) cell {

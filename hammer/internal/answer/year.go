@@ -118,8 +118,7 @@ func (t table) yearTable() []document.Block {
 func (t table) yearTerms() (all []document.Block) {
 	y := t.r.Year
 	if hasCosts(y) {
-		all = document.Paragraphs(document.Aside, joined(yearSettings(y), assumed(y)),
-			"Not counted: outages of a whole zone, and pauses of workers. For your pauses:")
+		all = document.Paragraphs(document.Aside, joined(yearSettings(y), assumed(y), "Not counted: outages of a zone, and pauses of workers. For pauses:"))
 		all = append(all, document.Code{Text: y.Odds})
 	}
 	for _, col := range cmp.Or(y, &year.Year{}).Columns {
@@ -162,11 +161,15 @@ func yearSettings(y *year.Year) string {
 	return "Simulated: " + jobs + ", " + times + "."
 }
 
+func withLength(a year.Assumption) string {
+	return a.Kind().Count(rough(a.Rate)) + " (" + duration.Exact(a.Length) + ")"
+}
+
 func assumed(y *year.Year) string {
 	var all []string
 	for _, a := range y.Assumed {
 		if a.Rate > 0 {
-			all = append(all, fmt.Sprintf("%s (%s)", a.Kind().Count(rough(a.Rate)), duration.Exact(a.Length)))
+			all = append(all, withLength(a))
 		}
 	}
 	return "Assumed for each machine and year (--assume): " + cmp.Or(strings.Join(all, ", "), "no fault") + "."
@@ -244,88 +247,8 @@ func nearest(y *year.Year) string {
 // forUnguardedWork compares the faults with two holders. They do not decide, because a pause breaks each lock.
 func (t table) forUnguardedWork() string {
 	y := t.r.Year
-	switch {
-	case y == nil || len(y.Candidates()) < 2:
-		return ""
-	case y.Safest == "":
-		return "For work without a guard, no lock has clearly the fewest two holders."
-	}
-	return "For work without a guard, " + y.Safest + " has clearly the fewest two holders."
-}
-
-// yearSum has all that a reader needs to redo the sum.
-func (t table) yearSum() []document.Block {
-	y := t.r.Year
-	if !hasCosts(y) {
-		return nil
-	}
-	var faults []year.Assumption
-	var labels, sources []string
-	for _, a := range y.Assumed {
-		source := a.Kind().Source
-		if a.IsUsers {
-			source = "yours"
-		}
-		sources = append(sources, fmt.Sprintf("A machine %s: %s=%s/year,%s (%s).", a.Kind().Did, a.Fault, rough(a.Rate), duration.Flag(a.Length), source))
-		if a.Rate > 0 {
-			faults = append(faults, a)
-			labels = append(labels, fmt.Sprintf("%s (%s)", a.Kind().Count(rough(a.Rate)), duration.Exact(a.Length)))
-		}
-	}
-	each := func(corner string, text func(year.Cost) string) document.Block {
-		return yearGrid(y, corner, labels, func(row int, col year.Column) document.Cell {
-			i := slices.IndexFunc(col.Costs, func(c year.Cost) bool { return c.Fault == faults[row].Fault })
-			if i < 0 {
-				return document.Cell{Text: notMeasured, Tone: unclear}
-			}
-			return document.Cell{Text: fmt.Sprint(col.Costs[i].Times, " × ", text(col.Costs[i]))}
-		})
-	}
-	return slices.Concat(
-		document.Paragraphs(document.Usual, "Each cell has the number of machines that can fail, and the mean cost of one such fault. Multiply both by the rate in its row. An upgrade includes all machines."),
-		one(each("Seconds without work", func(c year.Cost) string { return secondsSeen(c.Without) })),
-		one(each("Seconds of slow work", func(c year.Cost) string { return secondsSeen(c.Slow) })),
-		one(each("Chance of two holders", func(c year.Cost) string { return chance(c.TwoHolders) })),
-		one(document.List{Title: "Faults with two holders in a year, with their 95 % intervals:", Items: document.Items(intervals(y)...)}),
-		one(document.List{Title: "The assumptions, as for --assume:", Items: document.Items(sources...)}),
-		document.Paragraphs(document.Aside, onZones(y), onCells(y),
-			`Without work: workers ask for the lock, and for 0.7 s or more nobody works. Slow: each job takes at least three times as long. "Below" marks what never happened.`),
-	)
-}
-
-func chance(e *year.Estimate) string {
-	if e == nil {
-		return notMeasured
-	}
-	return exactly(*e)
-}
-
-func secondsSeen(s float64) string {
-	if s == 0 {
-		return "not seen"
-	}
-	return rough(s)
-}
-
-func intervals(y *year.Year) (all []string) {
-	for _, col := range y.Columns {
-		all = append(all, col.Name+": "+withInterval(col.TwoHolders))
-	}
-	return all
-}
-
-func onZones(y *year.Year) string {
-	if y.Take == "" {
+	if y == nil || y.Safest == "" {
 		return ""
 	}
-	left := y.Budget - time.Duration(y.Find(y.Take).Without.Mean*float64(time.Minute))
-	return fmt.Sprintf("An outage of a zone or a network changes the choice if it stops %s for over %s a year, while your workers could go on. You then need a lock whose majority is in other zones.",
-		y.Take, span(left))
-}
-
-func onCells(y *year.Year) string {
-	if !slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.IsReal && c.Unmeasured == "" }) {
-		return ""
-	}
-	return "A lock on real servers takes the worst outage of its cells. A cut costs what a hung server does, and an upgrade what a dead one does. Faults of replicas were not measured."
+	return "For work that no guard can protect, " + y.Safest + " has clearly the fewest faults with two holders."
 }
