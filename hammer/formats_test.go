@@ -39,6 +39,7 @@ func plainWords(t *testing.T, c *Call, format string) string {
 
 // onOwnRedis makes the first lock of a result look like one on the user's own Redis. end may be nil.
 func onOwnRedis(r *tally.Result, end *tally.Answer) {
+	r.Year = nil
 	r.Staging, r.Settings.Faults, r.Rows = &tally.Staging{Address: "redis://staging"}, nil, r.Locks()[0].Rows
 	for _, row := range r.Rows {
 		row.Faults, row.Tries, row.Incidents, row.Examples, row.TwoHolders = nil, nil, nil, nil, 0

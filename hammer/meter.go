@@ -28,6 +28,7 @@ type meter struct {
 	began, shown time.Time
 	end          chan struct{}
 	ended        sync.WaitGroup
+	isStopping   bool // only the goroutine that draws uses it
 
 	mu       sync.Mutex
 	before   tally.Result  // a copy of the counts before this round
@@ -64,6 +65,7 @@ func startMeter(interrupt <-chan struct{}, r *tally.Result, e estimate, to io.Wr
 			case <-interrupt:
 				interrupt = nil
 				m.replace("")
+				m.isStopping = true
 				fmt.Fprintln(m.to, "Stopping, and saving the result so far.")
 			case <-m.end:
 				return
@@ -179,7 +181,7 @@ func (m *meter) invite() {
 func (m *meter) draw() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.columns == 0 {
+	if m.columns == 0 || m.isStopping {
 		return
 	}
 	rows := 24

@@ -41,6 +41,9 @@ type yearPlan struct {
 // Without a word from the user, jobs come at usualJobs a second, unless the lock would be busier than usualLoad.
 const usualJobs, usualLoad = 2.0, 0.5
 
+// mostJobs is the highest rate that the year simulates.
+const mostJobs = 25.0
+
 // planYear checks the assumptions. It returns nil for a call without a year.
 func (c *Call) planYear(o Options, s tally.Settings) (*yearPlan, error) {
 	assumed, jobs, err := year.Assume(o.Assume)
@@ -58,10 +61,16 @@ func (c *Call) planYear(o Options, s tally.Settings) (*yearPlan, error) {
 	if jobs*work > 1 {
 		return nil, input.BadValue("assume", "jobs=%g/s: one lock has time for only %.3g/s, because each job works for %s", jobs, 1/work, o.Work)
 	}
+	if jobs > 0 && jobs*max(time.Minute.Seconds(), 10*work) < 0.999 { // too few tries would meet a job
+		return nil, input.BadValue("assume", "jobs: expected at least 1/min. Rarer jobs meet an outage with the same chance, so give 1/min")
+	}
 	rest := s.Rest
 	if jobs > 0 || !o.HasRest {
 		turn := float64(s.Workers) / cmp.Or(jobs, min(usualJobs, usualLoad/work))
 		rest = time.Duration((turn - work) * float64(time.Second))
+	}
+	if work < 1/mostJobs { // more jobs would only fill the history
+		rest = max(rest, time.Duration((float64(s.Workers)/mostJobs-work)*float64(time.Second)))
 	}
 	p := &yearPlan{bubble: o.Bubble, show: func(string, float64) {}}
 	p.servers = column.Settings{TTL: cmp.Or(o.TTL, column.RedsyncTTL), Persistence: o.Persistence, DownAfter: cmp.Or(o.DownAfter, column.StockDownAfter)}
@@ -149,7 +158,7 @@ func (c *Call) withoutRecipe() (found *lock) {
 // yearOf measures a lock of the call, with the settings in text.
 func (c *Call) yearOf(ctx context.Context, l *lock, text string) year.Column {
 	p := c.year
-	col := year.Column{Name: c.nameOf(l), Lock: text, Machines: l.Machines}
+	col := year.Column{Name: c.nameOf(l), Lock: text, Machines: l.Machines, Voters: cmp.Or(l.System.Sentinels, l.Machines)}
 	lab, err := c.labOf(text)
 	if err != nil {
 		col.Unmeasured = err.Error()
@@ -178,7 +187,7 @@ func (c *Call) yearOf(ctx context.Context, l *lock, text string) year.Column {
 // passesOf runs the passes of one lock on all processors, and shows how far they have come. The second pass is the
 // longest.
 func (p *yearPlan) passesOf(ctx context.Context, lock string) year.Each {
-	shares := []float64{0, 0.1, 0.8, 0.9, 0.95, 1}
+	shares := []float64{0, 0.05, 0.55, 0.75, 0.9, 1}
 	return func(n int, do func(int) error) error {
 		from, to := shares[0], shares[1]
 		shares = shares[1:]
@@ -263,6 +272,7 @@ func (c *Call) takeFromCells(col *year.Column) {
 		cost, isKnown := c.result.Lock(col.Name).CostOf(k, a)
 		if !isKnown {
 			col.Costs, col.Unmeasured = nil, "it cannot be simulated, and this test has no outage for "+tally.One(k.Noun)
+			col.Unmeasured += fmt.Sprintf(". Test that with --faults %s, or pass --assume %s=0", k.Name, a.Fault)
 			return
 		}
 		col.Costs = append(col.Costs, cost)

@@ -2,6 +2,7 @@ package hammer
 
 import (
 	"encoding/json"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -66,7 +67,7 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 		y.Budget:         {"Then take one Redis: its minutes without work, 31 a year, fit a budget of 53 (99.99 %).", "If a dead server takes over 26 min to replace, take Sentinel."},
 		10 * time.Minute: {"Then take Sentinel:", "If a dead server takes under 4.5 min to replace, take one Redis."},
 		time.Minute:      {"Then take Redlock (5) with our recipe:", "docs/redsync.md"},
-		0:                {"No lock fits a budget of 0 (100 %) minutes without work a year. Redlock (5) with our recipe comes nearest"},
+		0:                {"within a budget of 0 (100 %) a year. The nearest is Redlock (5) with our recipe"},
 	} {
 		y.Budget = budget
 		y.Decide()
@@ -150,7 +151,7 @@ func TestALockOnRealServersTakesItsCells(t *testing.T) {
 	}
 	o.Assume = only("deaths=2/year,15m", "hangs=3/year,1m", "upgrades=6/year,2s")
 	col := columnWith(try(plan.Crash, tally.Back, 3*time.Second), try(plan.ServerPause, tally.Down, 20*time.Second))
-	if want := (2*3 + 3*60 + 6*2) / 60.0; col.Without.Mean != want || col.TwoHolders != nil {
+	if want := (2*3 + 3*60 + 6*2) / 60.0; math.Abs(col.Without.Mean-col.Overlap-want) > 1e-9 || col.TwoHolders != nil {
 		t.Errorf("%+v, expected %g minutes, and two holders not measured", col, want)
 	}
 }

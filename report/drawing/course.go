@@ -56,9 +56,12 @@ const MoreColoursCSS = `.pic .k9{fill:#0072b2}.pic .k10{fill:#a6761d}.pic .k11{f
 
 // CourseCSS has the classes that a course needs besides those of CSS.
 const CourseCSS = `.pic .k0{fill:#e69f00}.pic .k1{fill:#56b4e9}.pic .k2{fill:#d55e00}.pic .k3{fill:#cc79a7}.pic .k4{fill:#009e73}` +
-	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}.pic .shade{opacity:.2}.pic .faint{opacity:.09}` +
+	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}.pic .shade{opacity:.2}` +
 	`.pic .line{stroke:var(--ink);stroke-width:1.5;fill:none;stroke-linejoin:round}.pic .dashed{stroke:var(--mute);stroke-dasharray:4 3}` +
-	`.pic .hold0{fill:var(--mute)}.pic .hold1{fill:var(--bad)}.pic .stop{stroke:var(--ink);stroke-width:1;stroke-dasharray:3 2}` +
+	`.pic .hold0{fill:var(--h0)}.pic .hold1{fill:var(--bad)}.pic .stop{stroke:var(--ink);stroke-width:2}`
+
+// CalmCSS follows CourseCSS, and leaves colour to the outcome.
+const CalmCSS = `.pic .faint{opacity:.09}.pic .hold0{fill:var(--mute)}.pic .stop{stroke-width:1;stroke-dasharray:3 2}` +
 	`.pic .band-name{font-size:11px}.pic .refusal{stroke:var(--ink);stroke-width:1.5}`
 
 // The dimensions of a course, in pixels.
@@ -103,7 +106,7 @@ func Sheet(title, key string, courses []Course, bands []Span) string {
 	tall = inner.legend(bands, tall+20, wide)
 	c := &canvas{}
 	c.begin(wide, tall, title)
-	fmt.Fprintf(c, "<style>%s%s</style>\n", CSS, CourseCSS+MoreColoursCSS)
+	fmt.Fprintf(c, "<style>%s%s</style>\n", CSS, CourseCSS+MoreColoursCSS+CalmCSS)
 	c.tag("rect", "width", wide, "height", tall, "class", "gap")
 	return c.String() + inner.String() + "</svg>\n"
 }

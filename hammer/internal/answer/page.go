@@ -32,7 +32,7 @@ func Page(r *tally.Result, dir string) document.Document {
 		t.bestPicture(dir, onLock),
 	)
 	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(joined(t.shortLegend(), t.onPorcupine())))
-	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + pageCSS, Blocks: slices.Concat(
+	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + drawing.CalmCSS + pageCSS, Blocks: slices.Concat(
 		aside(heading(r)),
 		lead,
 		panel("opening", "", panel("story", "", pictures), panel("breaks", "", breaks)),
@@ -119,7 +119,7 @@ func (t table) spreadDecision() (lead, onYear, onLock, lesser []document.Block) 
 		has := func(words string) bool { return words != "" && strings.Contains(p.Text, words) }
 		switch {
 		case has(t.choice()):
-			onYear = document.Paragraphs(document.Usual, strings.Replace(p.Text, "Then take", "Take", 1))
+			onYear = document.Paragraphs(document.Usual, p.Text)
 		case has(t.onLockAlone()):
 			onLock = document.Paragraphs(document.Usual, p.Text)
 		case p.Text != "" && p.Style == document.Usual && p.Tone == "":

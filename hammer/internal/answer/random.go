@@ -31,11 +31,6 @@ func randomTime(r *tally.Result) string {
 	return words
 }
 
-func roundsDone(r *tally.Result) string {
-	_, rounds := r.Share()
-	return fmt.Sprintf("%d of %s done", r.Rounds, plural.Count(rounds, "round"))
-}
-
 // causes has a line for each cause that any lock had.
 func (t table) causes() (all []line) {
 	for _, k := range tally.Causes() {

@@ -162,7 +162,11 @@ func yearSettings(y *year.Year) string {
 }
 
 func withLength(a year.Assumption) string {
-	return a.Kind().Count(rough(a.Rate)) + " (" + duration.Exact(a.Length) + ")"
+	length := duration.Exact(a.Length)
+	if a.Length > 2*time.Hour && a.Length%time.Hour == 0 {
+		length = fmt.Sprintf("%d h", a.Length/time.Hour)
+	}
+	return a.Kind().Count(rough(a.Rate)) + " (" + length + ")"
 }
 
 func assumed(y *year.Year) string {
@@ -195,7 +199,7 @@ func (t table) choice() string {
 	}
 	if y.Take == "" {
 		best := slices.MinFunc(y.Candidates(), func(a, b year.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
-		return joined(guard, fmt.Sprintf("No lock fits a budget of %s minutes without work a year. %s comes nearest, with %s.%s",
+		return joined(guard, fmt.Sprintf("No lock keeps its minutes without work within a budget of %s a year. The nearest is %s, with %s.%s",
 			budgetOf(y), best.Name, amount(best.Without), among), nearest(y))
 	}
 	return joined(guard, fmt.Sprintf("Then take %s: its minutes without work, %s a year, fit a budget of %s.%s",

@@ -8,6 +8,7 @@ import (
 	"lockchaos/hammer/internal/year"
 	"lockchaos/internal/document"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 )
 
 // This file shows the parts of the year.
@@ -45,6 +46,7 @@ func (t table) yearSum() []document.Block {
 		one(each("Seconds without work", func(c year.Cost) string { return secondsSeen(c.Without) })),
 		one(each("Seconds of slow work", func(c year.Cost) string { return secondsSeen(c.Slow) })),
 		one(each("Chance of two holders", func(c year.Cost) string { return chance(c.TwoHolders) })),
+		document.Paragraphs(document.Usual, onOverlaps(y)),
 		one(document.List{Title: "Faults with two holders in a year, with their 95 % intervals:", Items: document.Items(intervals(y)...)}),
 		one(document.List{Title: "The assumptions, as for --assume:", Items: document.Items(sources...)}),
 		document.Paragraphs(document.Aside, onZones(y), onCells(y),
@@ -64,6 +66,19 @@ func secondsSeen(s float64) string {
 		return "not seen"
 	}
 	return rough(s)
+}
+
+func onOverlaps(y *year.Year) string {
+	var all []string
+	for _, col := range y.Columns {
+		if col.Overlap >= 0.01 {
+			all = append(all, rough(col.Overlap)+" minutes with "+col.Name)
+		}
+	}
+	if all == nil {
+		return ""
+	}
+	return "Add the time in which chance takes a majority of the machines at once: " + plural.List(all, "and") + "."
 }
 
 func intervals(y *year.Year) (all []string) {

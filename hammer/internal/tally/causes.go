@@ -149,6 +149,9 @@ func (c *analyser) activeWords(from, to time.Duration) string {
 
 func nounOf(f *facts.Fault) string {
 	k, _ := faults.Find(f.Name)
+	if f.Start == nil || f.Targets == nil {
+		return k.Noun
+	}
 	switch by := f.Start.Fault.By; {
 	case by != 0:
 		there, back := "forward", "back"

@@ -1,5 +1,5 @@
 // Package year says what a year of faults costs with each lock, and which lock to take. It measures the cost of one
-// fault, and multiplies it by an assumed rate. Faults of independent machines rarely overlap, so none do here.
+// fault, and multiplies it by an assumed rate. Faults of independent machines rarely overlap, so none do in its runs.
 package year
 
 import (
@@ -103,8 +103,7 @@ const jobsName = "jobs"
 const (
 	longestFault = 30 * 24 * time.Hour
 	// mostTrouble is the share of a year beyond which faults would overlap, and their costs would not add up.
-	mostTrouble          = 0.05
-	fewestJobs, mostJobs = 1.0 / 3600, 1000.0
+	mostTrouble = 0.05
 )
 
 // Assume reads texts such as deaths=2/year,15m. jobs is the rate of jobs in a second, or 0 if the user gave none.
@@ -121,7 +120,7 @@ func Assume(texts []string) (all []Assumption, jobs float64, err error) {
 		case name == jobsName && jobs != 0, i >= 0 && all[i].IsUsers:
 			err = fmt.Errorf("%s is given twice", name)
 		case name == jobsName:
-			jobs, err = readJobs(strings.TrimSpace(value))
+			jobs, err = duration.ParseRate(strings.TrimSpace(value))
 		case i < 0:
 			return nil, 0, input.BadValue("assume", "%q%s", name, nearest.Instead(name, append(names, jobsName)))
 		default:
@@ -132,14 +131,6 @@ func Assume(texts []string) (all []Assumption, jobs float64, err error) {
 		}
 	}
 	return all, jobs, nil
-}
-
-func readJobs(text string) (float64, error) {
-	jobs, err := duration.ParseRate(text)
-	if err == nil && (jobs < fewestJobs || jobs > mostJobs) {
-		err = errors.New("expected 1/h to 1000/s")
-	}
-	return jobs, err
 }
 
 // read takes a rate, a length, or both.
@@ -159,11 +150,11 @@ func (a *Assumption) read(text string) error {
 		case !hasLength && noLength == nil && length >= 0 && length <= longestFault:
 			a.Length, hasLength = length, true
 		default:
-			return errors.New("expected a rate, a length of up to 720h, or both, as in deaths=2/year,15m")
+			return errors.New("expected a rate, a length, or both, as in deaths=2/year,15m. A length has the unit s, m or h, and is at most 720h. Each fault needs its own --assume")
 		}
 	}
 	if a.isTooMuch() {
-		return fmt.Errorf("faults that take over %g %% of the time overlap, so their costs do not add up: use --faults random", 100*mostTrouble)
+		return fmt.Errorf("faults that take over %g %% of the time overlap, so their costs do not add up: lower the rate or the length", 100*mostTrouble)
 	}
 	return nil
 }

@@ -59,27 +59,20 @@ func (y *Year) choose(changed Assumption) string {
 	return best.Name
 }
 
+// minutesWith takes the bound of minutes that never happened.
 func (y *Year) minutesWith(col Column, changed Assumption) float64 {
-	seconds := 0.0
-	for _, c := range col.Costs {
-		assumed := y.AssumptionOf(c)
-		a := assumed
-		if changed.Fault == c.Fault {
-			a = changed
-		}
-		seconds += a.Rate * float64(c.Times) * c.withoutAt(a.Length, assumed.Length)
-	}
-	return max(seconds/60, col.Without.High)
+	minutes := y.without(col, changed)
+	return max(minutes.Mean, minutes.High)
 }
 
-// MostFactor is the largest change of an assumption that nearest tries.
-const MostFactor = 1000
+// mostFactor is the largest change of an assumption that nearest tries.
+const mostFactor = 1000
 
 // nearest multiplies and divides each rate and each length alone by a growing factor. A length comes before its rate,
 // because a team can shorten a repair.
 func (y *Year) nearest() *Change {
 	const step = 1.01
-	for factor := step; factor <= MostFactor; factor *= step {
+	for factor := step; factor <= mostFactor; factor *= step {
 		for _, isLength := range []bool{true, false} {
 			for _, a := range y.Assumed {
 				for _, by := range []float64{factor, 1 / factor} {

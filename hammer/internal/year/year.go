@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"gonum.org/v1/gonum/mathext"
 )
 
 // This file adds up the costs.
@@ -37,6 +39,8 @@ type Column struct {
 	// Lock is its text for --locks.
 	Lock     string `json:"lock"`
 	Machines int    `json:"machines"`
+	// Voters is the number of machines of which a majority must be up, or 0.
+	Voters int `json:"voters,omitempty"`
 	// IsRecipe is set for the column that only the year has.
 	IsRecipe bool `json:"recipe,omitempty"`
 	// IsReal is set if the costs come from the cells on real servers.
@@ -49,6 +53,8 @@ type Column struct {
 	// Jobs is the number of jobs in a second without faults.
 	Jobs  float64 `json:"jobs_per_second,omitempty"`
 	Costs []Cost  `json:"costs,omitempty"`
+	// Overlap is the part of Without in which independent faults have taken that majority.
+	Overlap float64 `json:"minutes_of_overlap,omitempty"`
 	// These are the sums for a year. TwoHolders counts faults, and is nil if it was not measured.
 	Without    Estimate  `json:"minutes_without_work"`
 	Slow       Estimate  `json:"minutes_slow"`
@@ -131,28 +137,74 @@ func (y *Year) AssumptionOf(c Cost) Assumption {
 	return Assumption{Fault: c.Fault}
 }
 
-// addUp sets the sums of a column. Minutes that never happened get a bound: with 95 % confidence, fewer than 3 in all
-// tries would have cost a lease.
-func (y *Year) addUp(col *Column) {
-	var loss Loss
-	var chances []Estimate
+// varied returns the assumption behind a cost, unless changed replaces it.
+func (y *Year) varied(c Cost, changed Assumption) Assumption {
+	if changed.Fault == c.Fault {
+		return changed
+	}
+	return y.AssumptionOf(c)
+}
+
+// unseen is the bound for minutes that never happened. With 95 % confidence, fewer than 3 in all tries would have cost
+// a lease.
+func (y *Year) unseen(col Column, changed Assumption) (minutes float64) {
 	faults, tries := 0.0, 0
 	for _, c := range col.Costs {
-		n := y.AssumptionOf(c).Rate * float64(c.Times)
-		loss = loss.plus(c.Loss, n)
-		faults += n
+		faults += y.varied(c, changed).Rate * float64(c.Times)
 		tries += c.Tries
+	}
+	return faults * y.TTL.Minutes() * min(1, 3/float64(max(1, tries)))
+}
+
+// overlap returns the minutes in which chance takes a majority of the machines at once. That is too rare to simulate,
+// but matters if a repair takes days. Upgrades take turns.
+func (y *Year) overlap(col Column, changed Assumption) float64 {
+	away := 0.0
+	for _, c := range col.Costs {
+		if a := y.varied(c, changed); a.Kind() != Jump && a.Kind() != Upgrade {
+			away += a.Rate * a.Length.Seconds() / Length.Seconds()
+		}
+	}
+	if col.Voters < 2 || away == 0 {
+		return 0
+	}
+	bearable := (col.Voters - 1) / 2
+	if col.Voters == 2 { // a standby takes over alone
+		bearable = 1
+	}
+	atLeast := float64(bearable + 1) // the tail of a binomial distribution
+	return mathext.RegIncBeta(atLeast, float64(col.Voters-bearable), min(1, away)) * Length.Minutes()
+}
+
+// without returns the minutes without work. One assumption may be changed.
+func (y *Year) without(col Column, changed Assumption) Estimate {
+	seconds := 0.0
+	for _, c := range col.Costs {
+		a := y.varied(c, changed)
+		seconds += a.Rate * float64(c.Times) * c.withoutAt(a.Length, y.AssumptionOf(c).Length)
+	}
+	minutes := Estimate{Mean: seconds/60 + y.overlap(col, changed)}
+	if seconds == 0 {
+		minutes.High = minutes.Mean + y.unseen(col, changed)
+	}
+	return minutes
+}
+
+// addUp sets the sums of a column.
+func (y *Year) addUp(col *Column) {
+	var chances []Estimate
+	col.Slow = Estimate{}
+	for _, c := range col.Costs {
+		n := y.AssumptionOf(c).Rate * float64(c.Times)
+		col.Slow.Mean += n * c.Slow / 60
 		if c.TwoHolders != nil {
 			chances = append(chances, c.TwoHolders.times(n))
 		}
 	}
-	minutes := func(seconds float64) Estimate {
-		if seconds > 0 {
-			return Estimate{Mean: seconds / 60}
-		}
-		return Estimate{High: faults * y.TTL.Minutes() * min(1, 3/float64(max(1, tries)))}
+	if col.Slow.Mean == 0 {
+		col.Slow.High = y.unseen(*col, Assumption{})
 	}
-	col.Without, col.Slow = minutes(loss.Without), minutes(loss.Slow)
+	col.Without, col.Overlap = y.without(*col, Assumption{}), y.overlap(*col, Assumption{})
 	if !col.IsReal {
 		col.TwoHolders = new(sum(chances))
 	}

@@ -26,7 +26,7 @@ func TestAssume(t *testing.T) {
 		"death=1h": "did you mean deaths", "deaths": "expected a rate, a length", "deaths=2": "expected a rate, a length",
 		"deaths=2/month": "the units are", "deaths=-1/year": "expected a rate like", "deaths=-1s": "expected a rate, a length",
 		"deaths=1h,2h": "expected a rate, a length", "deaths=NaN/year": "expected a rate like", "deaths=0/moon": "the units are",
-		"deaths=1/h": "overlap", "hangs=1s": "hangs is given twice", "jobs=0/s": "expected a rate like", "jobs=1/year": "expected 1/h to 1000/s",
+		"deaths=1/h": "overlap", "hangs=1s": "hangs is given twice", "jobs=0/s": "expected a rate like",
 	} {
 		if _, _, err := Assume([]string{"hangs=0", text}); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%q: %v, expected %q", text, err, says)
@@ -104,5 +104,26 @@ func TestWhatNeverHappenedIsNoZero(t *testing.T) {
 	y.Decide()
 	if got := y.Columns[0].Without; got.Mean != 0 || got.High == 0 || y.Take != "" {
 		t.Errorf("%+v fits a budget of 0: %q", got, y.Take)
+	}
+}
+
+func TestLongRepairsOverlap(t *testing.T) {
+	y := twoLocks(time.Hour)
+	y.Assumed[0].Length, y.Columns[0].Voters = 168*time.Hour, 3
+	y.Columns[1].IsSuspect = true
+	y.Decide()
+	away := 2 * 168 / Length.Hours()
+	want := (3*away*away*(1-away)+away*away*away)*Length.Minutes() + 1
+	if got := y.Columns[0].Without.Mean; math.Abs(got-want) > 0.01 || y.Take != "" {
+		t.Errorf("%.1f minutes, expected %.1f; take %q", got, want, y.Take)
+	}
+}
+
+// A bound is no fixed cost: it shrinks with the rate, as the minutes of another lock do.
+func TestABoundFollowsTheRate(t *testing.T) {
+	y := twoLocks(time.Hour)
+	y.Columns[0].Costs[0].Without, y.Columns[1].Machines, y.Columns[1].Costs[0].Without, y.Columns[1].Costs[0].Slope = 0, 3, 1, Loss{}
+	if y.Decide(); y.Take != "three" || y.Nearest != nil && !y.Nearest.IsLength {
+		t.Errorf("take %q, nearest %+v", y.Take, y.Nearest)
 	}
 }
