@@ -66,7 +66,7 @@ func TestOddsAssumesTheBareMajoritiesOfHammer(t *testing.T) {
 		}
 		return all
 	}
-	counts := numbersIn(`(\d+) of (\d+) holders`, "hammer --locks redlock --faults none --guard none --on sim --for 10m --results", t.TempDir())
+	counts := numbersIn(`(\d+) of (\d+) holders`, "hammer --locks redlock --faults none --guard none --on sim --for 10m --format markdown --results", t.TempDir())
 	percent := numbersIn(`assumption: ([\d.]+) %`, "odds --lock redlock --restarts 2/year --ttl 8s --work 1s --rate 1/min")[0]
 	bare, expected := counts[0], counts[1]*percent/100
 	if math.Abs(bare-expected) > 3*math.Sqrt(expected) {
