@@ -99,7 +99,7 @@ func TestLibrariesFollowTheMasterOfSentinel(t *testing.T) {
 	testtier.In(t, testtier.Languages)
 	const locks = "redis-py:nodes=sentinel,redis-py:kind=asyncio:nodes=sentinel,python-redis-lock:nodes=sentinel," +
 		"node-redlock:nodes=sentinel,redis-semaphore:nodes=sentinel"
-	c := newUser(t).chaos("hammer", "--locks", locks, "--faults", "crash", "--guard", "none", "--for", "15s")
+	c := newUser(t).chaos("hammer", "--locks", locks, "--faults", "crash", "--guard", "none", "--for", "15s", "--format", "markdown")
 	c.expect(t, results.ExitExpected, "ioredis")
 	if back := strings.Count(c.out.String(), "back in "); back != 5 {
 		t.Errorf("%d of 5 locks came back:\n%s", back, &c.out)

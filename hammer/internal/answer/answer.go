@@ -40,7 +40,7 @@ func (t table) findings(page string) []document.Block {
 	return slices.Concat(
 		document.Paragraphs(document.Usual, heading(t.r)),
 		one(t.whatBreaks()),
-		aside(t.shortLegend(), t.onPorcupine()),
+		aside(t.legend()),
 		t.remarks(page),
 		t.yearTable(),
 		t.yearTerms(),

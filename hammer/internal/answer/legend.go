@@ -59,6 +59,11 @@ func (t table) meanings() (all []string) {
 	return all
 }
 
+// legend stands below the first table.
+func (t table) legend() string {
+	return joined(t.shortLegend(), t.onPorcupine(), joined(t.clients()...))
+}
+
 // shortLegend explains only the words that a reader cannot guess.
 func (t table) shortLegend() (words string) {
 	if t.r.IsRandom() {

@@ -31,7 +31,7 @@ func Page(r *tally.Result, dir string) document.Document {
 		panel("panel", "What does a year cost?", t.yearChart(), onYear),
 		t.bestPicture(dir, onLock),
 	)
-	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(joined(t.shortLegend(), t.onPorcupine())))
+	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.legend()))
 	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + drawing.CalmCSS + pageCSS, Blocks: slices.Concat(
 		aside(heading(r)),
 		lead,

@@ -254,5 +254,5 @@ func (t table) forUnguardedWork() string {
 	if y == nil || y.Safest == "" {
 		return ""
 	}
-	return "For work that no guard can protect, " + y.Safest + " has clearly the fewest faults with two holders."
+	return "For unguarded work, " + y.Safest + " has clearly the fewest two holders."
 }
