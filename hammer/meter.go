@@ -134,7 +134,8 @@ func (m *meter) progress() answer.Progress {
 	default:
 		m.estimate.advance(m.past+slowest, now)
 	}
-	if p.Left = m.estimate.left(now); p.Left > 0 {
+	p.Left = m.estimate.left(now)
+	if p.Left > 0 {
 		p.Share = 1 - p.Left.Seconds()/(now.Sub(m.began)+p.Left).Seconds()
 	}
 	return p

@@ -236,7 +236,8 @@ func (c *Call) labOf(text string) (*year.Lab, error) {
 	l := columns[0]
 	l.Setup.StockTimers = l.System.Sentinels > 0
 	s := l.Scenario()
-	s.Name, s.About, s.Guards, s.Control = "year", about, []string{workload.None}, scenario.NoControl
+	s.Name, s.About = "year", about
+	s.Guards, s.Control = []string{workload.None}, scenario.NoControl
 	s.Lock.Token = l.OwnOptions.Token
 	s.Hosts = set.Workers
 	s.Workload = scenario.Workload{Kind: workloads.Default().Name, Discipline: history.ChecksLease, Rounds: 1, Work: workTimes(set, 0)}

@@ -116,7 +116,7 @@ func chanceToStarve(workers, starved, jobs int) float64 {
 const (
 	leastSlowdown = 3
 	leastDelay    = 20 * time.Millisecond
-	// With fewer jobs, the outage could be the median of their waits.
+	// leastSlowJobs keeps one long outage from becoming the median wait.
 	leastSlowJobs = 3
 )
 

@@ -70,7 +70,8 @@ func (t table) hasShortTimeouts() bool { return t.r.Year != nil && t.r.Year.HasO
 // whatBreaks is the first part of the answer.
 func (t table) whatBreaks() document.Table {
 	corner := t.corner()
-	if t.hidesOutages = t.hasShortTimeouts(); t.hidesOutages {
+	t.hidesOutages = t.hasShortTimeouts()
+	if t.hidesOutages {
 		corner = "Can two workers have the lock?"
 	}
 	return t.grid(corner, t.blocks()...)
@@ -186,7 +187,8 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 	isOutage := slices.Contains([]tally.Outcome{tally.Back, tally.PartlyDown, tally.Slow, tally.Down}, worst)
 	switch s := t.r.Settings; {
 	case worst == tally.Broke && k == plan.LaggingCrash && s.LaggingTTL != s.TTL:
-		if c.Text = "broke at " + duration.Exact(s.LaggingTTL); s.TTL <= l.DownAfter { // the lease then ends before a failover
+		c.Text = "broke at " + duration.Exact(s.LaggingTTL)
+		if s.TTL <= l.DownAfter { // the lease then ends before a failover
 			c = cell{Text: t.notAtLease()}
 		}
 	case worst == tally.Broke:

@@ -222,7 +222,7 @@ func recipeAdvice(y *year.Year) string {
 	return "docs/redsync.md has the recipe."
 }
 
-// span is a computed time, with two digits that count.
+// span rounds a time for a sentence, as in "4.5 min" or "25 min".
 func span(d time.Duration) string {
 	if d > 2*time.Minute && d < 10*time.Minute {
 		return rough(d.Minutes()) + " min"

@@ -28,7 +28,7 @@ func (y *Year) Decide() {
 	y.Safest = y.safest()
 }
 
-// Candidates returns the columns that can be the choice.
+// Candidates returns the locks that were measured, and in which the test found no problem.
 func (y *Year) Candidates() []Column {
 	return slices.DeleteFunc(slices.Clone(y.Columns), func(c Column) bool { return c.Unmeasured != "" || c.IsSuspect })
 }
@@ -77,7 +77,8 @@ func (y *Year) nearest() *Change {
 			for _, a := range y.Assumed {
 				for _, by := range []float64{factor, 1 / factor} {
 					c := Change{Assumption: a.scaled(by, isLength), IsLength: isLength, IsMore: by > 1}
-					if c.Take = y.choose(c.Assumption); c.Take != y.Take && !c.isTooMuch() {
+					c.Take = y.choose(c.Assumption)
+					if c.Take != y.Take && !c.isTooMuch() {
 						return &c
 					}
 				}

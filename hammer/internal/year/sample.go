@@ -71,7 +71,8 @@ func (l *Lab) samplesOf(a Assumption, c *calm) (all []*sample) {
 		}
 		for s := range strata {
 			x, share := role, c.share(s)/2
-			if x.stratum = s; s == exposed {
+			x.stratum = s
+			if s == exposed {
 				share += 0.5
 			}
 			if a.Kind() == Split && s != free {
