@@ -5,8 +5,10 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -25,9 +27,9 @@ func TestDocs(t *testing.T) {
 	}
 	d.WriteString(strings.ReplaceAll(docsHead, "~", "`"))
 	d.structure("scenario.Scenario", "The file", "")
-	d.structure("scenario.Search", "`searches` of a suite", "")
-	d.structure("scenario.Comparison", "`comparisons` of a suite", "")
-	d.structure("scenario.HammerCall", "`hammers` of a suite", "")
+	d.suiteEntry("scenario.Search", "searches", "explore")
+	d.suiteEntry("scenario.Comparison", "comparisons", "versus")
+	d.suiteEntry("scenario.HammerCall", "hammers", "hammer")
 	d.systems()
 	d.guards()
 	golden.Check(t, "../docs/scenario-keys.md", d.String())
@@ -61,6 +63,9 @@ type reference struct {
 	types map[string]*ast.TypeSpec // by package and name, such as faults.Spec
 	seen  map[string]bool
 	next  []func()
+	// help is the help of the command whose keys are being written, and asFlags has the keys that it explains.
+	help    string
+	asFlags []string
 }
 
 func (d *reference) load(t *testing.T, pkg string) {
@@ -107,6 +112,27 @@ func (d *reference) structure(name, title, at string) {
 	}
 }
 
+// suiteEntry writes the keys that run a command from a suite. It only lists a key that means the same as a flag.
+func (d *reference) suiteEntry(name, key, command string) {
+	page, err := os.ReadFile("../docs/commands.md")
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	_, d.help, _ = strings.Cut(string(page), "\n## chaos "+command+"\n")
+	d.help, _, _ = strings.Cut(d.help, "\n## ")
+	d.structure(name, "`"+key+"` of a suite", "")
+	fmt.Fprintf(d, "\nThese keys are [flags of `%s`](commands.md#chaos-%[1]s): %s.\n", command, strings.Join(d.asFlags, ", "))
+	d.help, d.asFlags = "", nil
+}
+
+// differsFromFlag matches the comment of a key that a suite reads in its own way.
+var differsFromFlag = regexp.MustCompile("suite|`chaos run`|[{]")
+
+func (d *reference) isFlag(key, comment string) bool {
+	flag := regexp.MustCompile("--" + strings.ReplaceAll(key, "_", "-") + "[ `]")
+	return flag.MatchString(d.help) && !differsFromFlag.MatchString(comment)
+}
+
 func (d *reference) rows(name string, body *ast.StructType, at string) {
 	pkg, _, _ := strings.Cut(name, ".")
 	for _, f := range body.Fields.List {
@@ -135,6 +161,10 @@ func (d *reference) rows(name string, body *ast.StructType, at string) {
 		}
 		if f.Doc == nil {
 			d.t.Errorf("%s of %s has no comment that says what it is", key, name)
+		}
+		if d.isFlag(key, cell(f.Doc.Text())) {
+			d.asFlags = append(d.asFlags, fmt.Sprintf("`%s` (%s)", key, shown(label)))
+			continue
 		}
 		fmt.Fprintf(d, "| `%s` | %s | %s |\n", at+key, shown(label), cell(f.Doc.Text()))
 	}

@@ -111,7 +111,7 @@ const commandsHead = `# Reference: commands
 
 <!-- Made from the help of the commands by "make names". -->
 
-This page has the help of every command, as ` + "`./chaos COMMAND --help`" + ` prints it. A flag that several commands share is described at the first of them. [How it works](how.md#words) defines words such as worker, lease, guard and fence.
+This page has the help of every command, as ` + "`./chaos COMMAND --help`" + ` prints it. A flag that several commands share is described at the first of them, and the [exit codes](results.md#exit-codes) have their own table. [How it works](how.md#words) defines words such as worker, lease, guard and fence.
 `
 
 // manualLine matches the result of seeManual, which depends on where the program is installed.
@@ -119,6 +119,9 @@ var manualLine = regexp.MustCompile(`\n\nManual: .*?([\w-]+\.md).*$`)
 
 // flagEntry matches one flag of a help text, with the further lines of its description.
 var flagEntry = regexp.MustCompile(`(?m)^(?:  -\w, |      )(--[\w-]+).*\n(?: {10,}\S.*\n)*`)
+
+// exitCodes matches a list of exit codes in a help text. results.md has them all in one table.
+var exitCodes = regexp.MustCompile(`(?m)^Exit codes.*:\n(?: .*\n)+\n`)
 
 // describedFlags maps the description of a flag to the first command that has it.
 type describedFlags map[string]string
@@ -169,6 +172,7 @@ func TestCommandsPage(t *testing.T) {
 		help, links := described.cut(cmd.Name(), printedHelp(t, cmd))
 		// The usage of a command without arguments only repeats its heading.
 		help = strings.Replace(help, "\nUsage:\n  "+cmd.CommandPath()+" [flags]\n", "", 1)
+		help = exitCodes.ReplaceAllString(help, "")
 		fmt.Fprintf(&page, "\n## %s\n\n```text\n%s```\n%s", cmd.CommandPath(), help, links)
 		if manual != nil {
 			fmt.Fprintf(&page, "\nRead more in [%s](%[1]s).\n", manual[1])
