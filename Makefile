@@ -6,7 +6,7 @@ export GO
 # -trimpath keeps the path of this clone out of the packages, so all clones on a machine share the
 # build cache. The compiler is faster without data for debuggers.
 # These large clients compile without inlining. Each package that sees a type of go-redis would otherwise
-# inline its methods into 1,470 wrappers. The simulation is as fast without that, and the clients stay as users run them.
+# inline its methods into 1,470 wrappers. The simulation is no slower for it. We do not trim their code, because users run it.
 NOT_INLINED := github.com/redis/go-redis/v9 github.com/jackc/... github.com/nats-io/... github.com/prometheus/... go.etcd.io/... google.golang.org/...
 export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false $(foreach p,$(NOT_INLINED),'-gcflags=$(p)=-dwarf=false -l')
 # Put the real Python first in PATH. Tests start it often, and a shim, such as that of pyenv, is

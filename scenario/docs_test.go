@@ -121,7 +121,7 @@ func (d *reference) suiteEntry(name, key, command string) {
 	_, d.help, _ = strings.Cut(string(page), "\n## chaos "+command+"\n")
 	d.help, _, _ = strings.Cut(d.help, "\n## ")
 	d.structure(name, "`"+key+"` of a suite", "")
-	fmt.Fprintf(d, "\nThese keys are [flags of `%s`](commands.md#chaos-%[1]s): %s.\n", command, strings.Join(d.asFlags, ", "))
+	fmt.Fprintf(d, "\nFurther keys work like the [flags of `%s`](commands.md#chaos-%[1]s): %s.\n", command, strings.Join(d.asFlags, ", "))
 	d.help, d.asFlags = "", nil
 }
 
