@@ -215,7 +215,7 @@ func TestMergeSweep(t *testing.T) {
 	joined := only(t, out)
 	command(t, "report", joined).expect(t, results.ExitExpected, "redlock/hammer-retries guard version on sim: 7 seeds")
 	command(t, "report", joined, "--format", "json").expect(t, results.ExitExpected, `"format": "lockchaos-sweep"`)
-	command(t, "report", joined, "--format", "html").expect(t, results.ExitExpected, "sweep redlock/hammer-retries", "7 runs of seeds")
+	command(t, "report", joined, "--format", "html").expect(t, results.ExitExpected, "the sweep &#34;redlock/hammer-retries&#34;", "7 runs of seeds")
 	command(t, "compare", whole, joined).expect(t, results.ExitExpected, "1 test compared, 1 the same in both")
 	command(t, "compare", whole, root).expect(t, results.ExitUsage, "several results of sweep redlock/hammer-retries")
 

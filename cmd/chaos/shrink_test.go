@@ -31,16 +31,21 @@ func savedRunOf(t *testing.T, scenario, guard string, flags ...string) string {
 	return dirs[0]
 }
 
+func hasFewerFaults(line string) bool {
+	m := fewer.FindStringSubmatch(line)
+	return m != nil && m[1] != m[2]
+}
+
 // An interrupted search saves the smallest schedule so far. The printed command runs it, and the
 // output says that a smaller schedule may exist.
 func TestShrinkInterrupted(t *testing.T) {
 	testtier.In(t, testtier.Long)
 	t.Parallel()
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
-		dir := savedRunOf(t, "redlock/hammer", "none", "--seed", "50")
+		dir := savedRunOf(t, "redlock/hammer", "none", "--seed", "25")
 		c := command(t, "shrink", dir)
 		lines := c.start(t)
-		for line := ""; !fewer.MatchString(line) || strings.HasPrefix(line, "30 of 30 "); {
+		for line := ""; !hasFewerFaults(line); {
 			var err error
 			if line, err = lines.ReadString('\n'); err != nil {
 				t.Fatalf("it does not start: %v: %s", err, c.errOut.String())

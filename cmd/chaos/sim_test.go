@@ -131,7 +131,7 @@ func TestShrink(t *testing.T) {
 	testtier.In(t, testtier.Long)
 	t.Parallel()
 	root := t.TempDir()
-	command(t, "run", "--on", "sim", "redlock/hammer", "--seed", "50", "--results", root).expect(t, results.ExitExpected, "lost-update")
+	command(t, "run", "--on", "sim", "redlock/hammer", "--seed", "25", "--results", root).expect(t, results.ExitExpected, "lost-update")
 	dirs, err := results.Runs(root)
 	if err != nil {
 		t.Fatal(err)
