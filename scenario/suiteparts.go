@@ -68,7 +68,7 @@ type Comparison struct {
 	Hosts *int `yaml:"hosts"`
 	// The [workload](#workloads-and-their-guards) that runs under the lock. Default: counter.
 	Workload string `yaml:"workload"`
-	// What Redis saves: none, snapshots, everysec or always. Default: `none` for a plain built-in lock,
+	// The persistence of Redis: none, snapshots, everysec or always. Default: `none` for a plain built-in lock,
 	// `always` for a hardened lock on one Redis, and otherwise `everysec`.
 	Persistence string `yaml:"persistence"`
 	// How long the master must be unreachable before the Sentinels replace it. Default: 1s.
@@ -106,7 +106,7 @@ type HammerCall struct {
 	Guard []string `yaml:"guard"`
 	// The [workload](#workloads-and-their-guards) that runs under the lock. Default: counter.
 	Workload string `yaml:"workload"`
-	// What Redis saves: none, snapshots, everysec or always. Default: `none` for a plain built-in lock,
+	// The persistence of Redis: none, snapshots, everysec or always. Default: `none` for a plain built-in lock,
 	// `always` for a hardened lock on one Redis, and otherwise `everysec`.
 	Persistence string `yaml:"persistence"`
 	// How long the master must be unreachable before the Sentinels replace it. Default: 1s.

@@ -167,10 +167,12 @@ func (r Row) cell(column int) Cell {
 	return Cell{}
 }
 
-// Paragraphs returns a paragraph for each text.
+// Paragraphs returns a paragraph for each text that is not empty.
 func Paragraphs(style Style, texts ...string) (all []Block) {
 	for _, text := range texts {
-		all = append(all, Paragraph{Text: text, Style: style})
+		if text != "" {
+			all = append(all, Paragraph{Text: text, Style: style})
+		}
 	}
 	return all
 }

@@ -42,6 +42,9 @@ type Meter struct {
 	refused  []Period               // the holds whose work a guard has refused
 }
 
+// MayOverrun reports whether some work can outlast the lease. A client keeps a margin.
+func MayOverrun(work, ttl time.Duration) bool { return work > ttl*9/10 }
+
 // New finds the jobs of a run. mayOverrun is set if the user's work can outlast the lease. A holder that then gives up
 // its write has still had its turn.
 func New(r *facts.Run, l *facts.Lock, mayOverrun bool) *Meter {

@@ -170,14 +170,18 @@ func (k Course) labels() (all []*label, rows int) {
 	for _, l := range wanted {
 		l.left = max(0, min(l.left, k.Width-textWidth(l.name)-apart))
 		if i := slices.IndexFunc(last, func(o *label) bool { return o.name == l.name && l.left < o.right+apart }); i >= 0 {
-			last[i].bands, last[i].right = append(last[i].bands, l.bands...), max(last[i].right, l.right)
+			last[i].bands = append(last[i].bands, l.bands...)
+			last[i].right = max(last[i].right, l.right)
 			continue
 		}
 		l.right = max(l.right, l.left+textWidth(l.name))
-		if l.row = slices.IndexFunc(last, func(o *label) bool { return o.right+apart <= l.left }); l.row < 0 {
-			l.row, last = len(last), append(last, nil)
+		l.row = slices.IndexFunc(last, func(o *label) bool { return o.right+apart <= l.left })
+		if l.row < 0 {
+			l.row = len(last)
+			last = append(last, nil)
 		}
-		last[l.row], all = l, append(all, l)
+		last[l.row] = l
+		all = append(all, l)
 	}
 	return all, len(last)
 }

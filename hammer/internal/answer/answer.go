@@ -17,7 +17,7 @@ func Of(r *tally.Result, page string) document.Document {
 	t := tableOf(r)
 	return document.Document{Blocks: slices.Concat(
 		t.findings(page),
-		t.decision(),
+		t.decision().blocks(),
 		one(document.Code{Label: "page", Text: page}),
 		one(document.Code{Label: "repeat", Text: r.Command}),
 		t.appendix(),
@@ -28,7 +28,7 @@ func Of(r *tally.Result, page string) document.Document {
 func Review(r *tally.Result) document.Document {
 	t := tableOf(r)
 	return document.Document{Title: t.title(), Blocks: slices.Concat(
-		t.decision(),
+		t.decision().blocks(),
 		t.findings(""),
 		one(document.Code{Label: "repeat", Text: r.Command}),
 		t.appendix(),
@@ -97,24 +97,45 @@ func (t table) onExplore() (all []document.Block) {
 	return append(document.Paragraphs(document.Usual, "explore finds far more bugs in the code of a lock than this test."), all...)
 }
 
-// decision says what is wrong, what follows from the table, and what to do.
-func (t table) decision() (all []document.Block) {
+// decision says what is wrong, what follows from the table, and what to do. The page shows each part in its own place.
+type decision struct {
+	failures, warnings, accepted []document.Block
+	onLock, onYear               string
+}
+
+// decision gives no advice after an unfinished test.
+func (t table) decision() (d decision) {
 	failures, accepted := problems(t.r)
 	for _, words := range failures {
-		all = append(all, document.Paragraph{Text: words, Tone: bad})
+		d.failures = append(d.failures, document.Paragraph{Text: words, Tone: bad})
 	}
-	all = slices.Concat(all, t.ends(), t.comebacks(), decided(t.conclusion()...))
-	if all == nil {
-		all = decided("This test supports no conclusion.")
+	d.failures = slices.Concat(d.failures, t.ends(), t.comebacks())
+	switch {
+	case !t.r.HasTries():
+		d.warnings = decided("An earlier release saved this test. It did not record whether the work went on, so it supports no advice. Repeat it.")
+	case t.r.Unfinished != "":
+		d.warnings = decided("The test did not finish (" + t.r.Unfinished + "), so it gives no advice.")
+	default:
+		d.onLock = joined(t.onLockAlone(), t.onGuards())
+		d.warnings = decided(t.onWrongGuards(), t.onNoFailover())
+		d.onYear = joined(t.choice(), t.forUnguardedWork())
 	}
-	return append(all, document.Paragraphs(document.Usual, accepted...)...)
+	if len(d.blocks()) == 0 {
+		d.warnings = decided("This test supports no conclusion.")
+	}
+	d.accepted = document.Paragraphs(document.Usual, accepted...)
+	return d
+}
+
+func (d decision) blocks() []document.Block {
+	return slices.Concat(d.failures, decided(d.onLock), d.warnings, decided(d.onYear), d.accepted)
 }
 
 // Decision returns the first sentences of the decision, for a list of several results.
 func Decision(r *tally.Result) string {
 	const enough = 400
 	words := ""
-	for _, b := range tableOf(r).decision() {
+	for _, b := range tableOf(r).decision().blocks() {
 		p, isProse := b.(document.Paragraph)
 		if !isProse || strings.HasSuffix(p.Text, ":") || len(words) > enough {
 			break

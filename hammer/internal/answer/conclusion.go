@@ -20,18 +20,6 @@ import (
 
 // This file has the sentences that follow from the table. It advises only what stayed right and kept working.
 
-// conclusion returns its paragraphs. An unfinished test gets no advice.
-func (t table) conclusion() []string {
-	switch {
-	case !t.r.HasTries():
-		return []string{"An earlier release saved this test. It did not record whether the work went on, so it supports no advice. Repeat it."}
-	case t.r.Unfinished != "":
-		return []string{"The test did not finish (" + t.r.Unfinished + "), so it gives no advice."}
-	}
-	all := []string{joined(t.onLockAlone(), t.onGuards()), t.onWrongGuards(), t.onNoFailover(), joined(t.choice(), t.forUnguardedWork())}
-	return slices.DeleteFunc(all, func(p string) bool { return p == "" })
-}
-
 func (t table) sound() []*tally.Lock {
 	return slices.DeleteFunc(slices.Clone(t.locks), func(l *tally.Lock) bool { return !t.r.IsSound(l) })
 }
@@ -61,6 +49,23 @@ func nouns(tries tally.Cell) string {
 	for _, k := range kindsOf(tries) {
 		all = append(all, tally.One(k.Noun))
 	}
+	return anyOf(all)
+}
+
+// nounsWithLease also names the lease of a kind that did not have the user's lease.
+func (t table) nounsWithLease(tries tally.Cell) string {
+	var all []string
+	for _, k := range kindsOf(tries) {
+		noun := tally.One(k.Noun)
+		if t.hasLongerLease(k) {
+			noun += " (tried with a lease of " + duration.Exact(t.r.Settings.LaggingTTL) + ")"
+		}
+		all = append(all, noun)
+	}
+	return anyOf(all)
+}
+
+func anyOf(all []string) string {
 	if len(all) > 2 { // a noun may have several words
 		all[len(all)-2] += ","
 	}
@@ -81,12 +86,9 @@ func (t table) onLockAlone() string {
 		first := t.locks[slices.IndexFunc(t.locks, hadTwoHolders)]
 		switch common := first.Tries().Where(brokeEach); {
 		case len(common) > 0 && len(broken) > 1 && len(broken) == len(t.locks):
-			words = "No lock prevented two holders after " + nouns(common) + "."
+			words = "No lock prevented two holders after " + t.nounsWithLease(common) + "."
 		case len(common) > 0:
-			words = "With " + plural.List(broken, "and") + ", two workers had the lock after " + nouns(common) + "."
-		}
-		if s := t.r.Settings; s.LaggingTTL != s.TTL {
-			words = strings.Replace(words, plan.LaggingCrash.Noun, plan.LaggingCrash.Noun+" (tried with a lease of "+duration.Exact(s.LaggingTTL)+")", 1)
+			words = "With " + plural.List(broken, "and") + ", two workers had the lock after " + t.nounsWithLease(common) + "."
 		}
 		sentences = append(sentences, words)
 	}
@@ -224,7 +226,8 @@ func (t table) onStuckFences() (all []string) {
 		var after tally.Cell
 		for _, row := range rows {
 			if fences := row.StuckFences(); len(fences) > 0 {
-				stuck, after = append(stuck, row), append(after, fences...)
+				stuck = append(stuck, row)
+				after = append(after, fences...)
 			}
 		}
 		if stuck != nil && !slices.ContainsFunc(rows, func(row *tally.Row) bool { return row.Wrong != nil }) {

@@ -75,8 +75,7 @@ func (t table) shortLegend() (words string) {
 	if t.hasShortTimeouts() {
 		words = "broke: two holders. held: one, but the work may have stopped."
 	}
-	needsLongerLease := func(l *tally.Lock) bool { return t.faultCell(l, plan.LaggingCrash).Text == t.notAtLease() }
-	if slices.ContainsFunc(t.locks, needsLongerLease) {
+	if slices.ContainsFunc(t.locks, t.needsLongerLease) {
 		words = joined(words, t.notAtLease()+": only if the lease outlasts the down-after.")
 	}
 	if t.onStuckFences() != nil {

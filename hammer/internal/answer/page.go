@@ -26,17 +26,18 @@ var pageCSS string
 // Page returns the answer for a browser or a printer. It takes its evidence from the runs in dir, which may be "".
 func Page(r *tally.Result, dir string) document.Document {
 	t := tableOf(r)
-	lead, onYear, onLock, lesser := t.spreadDecision()
+	d := t.decision()
 	pictures := slices.Concat(
-		panel("panel", "What does a year cost?", t.yearChart(), onYear),
-		t.bestPicture(dir, onLock),
+		panel("panel", "What does a year cost?", t.yearChart(), document.Paragraphs(document.Usual, d.onYear)),
+		t.bestPicture(dir, document.Paragraphs(document.Usual, d.onLock)),
 	)
 	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.legend()))
 	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + drawing.CalmCSS + pageCSS, Blocks: slices.Concat(
 		aside(heading(r)),
-		lead,
+		d.failures,
+		d.warnings,
 		panel("opening", "", panel("story", "", pictures), panel("breaks", "", breaks)),
-		lesser,
+		d.accepted,
 		t.remarks(""),
 		t.yearTermsOrFold(),
 		folded(document.Page, "The whole test", t.plots()),
@@ -112,62 +113,46 @@ func (t table) worstFailure() string {
 	return "the work did not recover"
 }
 
-// spreadDecision gives each picture the paragraph that it shows. Failures lead the page, and lesser findings follow it.
-func (t table) spreadDecision() (lead, onYear, onLock, lesser []document.Block) {
-	for _, b := range t.decision() {
-		p, _ := b.(document.Paragraph)
-		has := func(words string) bool { return words != "" && strings.Contains(p.Text, words) }
-		switch {
-		case has(t.choice()):
-			onYear = document.Paragraphs(document.Usual, p.Text)
-		case has(t.onLockAlone()):
-			onLock = document.Paragraphs(document.Usual, p.Text)
-		case p.Text != "" && p.Style == document.Usual && p.Tone == "":
-			lesser = append(lesser, b)
-		default:
-			lead = append(lead, b)
-		}
-	}
-	return lead, onYear, onLock, lesser
-}
-
 // bestPicture shows the incident that matters most, or else the whole test of the first lock.
 func (t table) bestPicture(dir string, conclusion []document.Block) []document.Block {
-	var best *tally.Incident
-	heading, caption, most := "", "", int64(-1)
+	var all []candidate
 	for _, l := range t.locks {
 		for _, row := range l.Rows {
 			for _, x := range row.Examples {
-				if weight, question := t.weigh(l, row, x); weight > most {
-					best, heading, caption, most = &x, question, nameOf(row)+": "+x.Story, weight
-				}
+				all = append(all, candidate{Incident: x, row: row, isFailure: t.isFailure(l, row, x), isTaken: t.r.Year != nil && t.r.Year.Take == l.Name})
 			}
 		}
 	}
-	if best == nil {
+	if all == nil {
 		return panel("panel", "How did the work go on?", one(t.plot(t.locks[0], halfWide)), aside(plotKey(t.r)), conclusion)
 	}
-	figure := timeline(t.r, (&witness{table: t, dir: dir}).ofIncident(best))
-	figure.Caption = joined(caption, figure.Caption)
-	return panel("panel", heading, one(figure), conclusion)
-}
-
-// weigh ranks an incident, and returns the question that its picture answers. A failure comes first, and then a paused
-// holder that loses an update with the lock to take.
-func (t table) weigh(l *tally.Lock, row *tally.Row, x tally.Incident) (weight int64, question string) {
-	const manyUpdates = 1000
-	isFailure := row.Guarded && x.Lost > 0 || x.Kind == tally.NoFault.Name && !t.r.IsSound(l)
-	isTaken := t.r.Year != nil && t.r.Year.Take == l.Name
-	for _, matters := range []bool{isFailure, x.Lost > 0, x.Kind == plan.Pause.Name, isTaken} {
-		if weight *= 2; matters {
-			weight++
-		}
-	}
-	question = "Why is a lock alone not enough?"
-	if isFailure || x.Lost == 0 {
+	best := slices.MaxFunc(all, func(a, b candidate) int { return slices.Compare(a.rank(), b.rank()) })
+	question := "Why is a lock alone not enough?"
+	if best.isFailure || best.Lost == 0 {
 		question = "How did two workers get the lock?"
 	}
-	return weight*manyUpdates + min(x.Lost, manyUpdates-1), question
+	figure := timeline(t.r, (&witness{table: t, dir: dir}).ofIncident(&best.Incident))
+	figure.Caption = joined(nameOf(best.row)+": "+best.Story, figure.Caption)
+	return panel("panel", question, one(figure), conclusion)
+}
+
+// candidate is an incident that the first screen could show.
+type candidate struct {
+	tally.Incident
+	row       *tally.Row
+	isFailure bool
+	isTaken   bool // the year has chosen its lock
+}
+
+func (t table) isFailure(l *tally.Lock, row *tally.Row, x tally.Incident) bool {
+	isDespiteGuard := row.Guarded && x.Lost > 0
+	return isDespiteGuard || x.Kind == tally.NoFault.Name && !t.r.IsSound(l)
+}
+
+// rank puts a failure first, and then a paused holder that loses many updates with the lock to take.
+func (c candidate) rank() []int64 {
+	points := map[bool]int64{true: 1}
+	return []int64{points[c.isFailure], points[c.Lost > 0], points[c.Kind == plan.Pause.Name], points[c.isTaken], c.Lost}
 }
 
 // yearChart has a bar for the minutes without work of each lock, and a line for the budget.

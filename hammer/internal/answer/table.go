@@ -185,12 +185,11 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 	c := t.outcomeCell(worst, tries.With(worst))
 	count := fmt.Sprintf("%d of %d", tries.With(worst).N(), tries.N())
 	isOutage := slices.Contains([]tally.Outcome{tally.Back, tally.PartlyDown, tally.Slow, tally.Down}, worst)
-	switch s := t.r.Settings; {
-	case worst == tally.Broke && k == plan.LaggingCrash && s.LaggingTTL != s.TTL:
-		c.Text = "broke at " + duration.Exact(s.LaggingTTL)
-		if s.TTL <= l.DownAfter { // the lease then ends before a failover
-			c = cell{Text: t.notAtLease()}
-		}
+	switch {
+	case k == plan.LaggingCrash && t.needsLongerLease(l):
+		return cell{Text: t.notAtLease()}
+	case worst == tally.Broke && t.hasLongerLease(k):
+		c.Text = "broke at " + duration.Exact(t.r.Settings.LaggingTTL)
 	case worst == tally.Broke:
 		c.Text += " " + count
 	case isOutage && t.hidesOutages && !k.Moves && l.Cell(k).LacksEvidence():
@@ -201,6 +200,17 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 		c.Count = "(" + count + ")"
 	}
 	return c
+}
+
+// hasLongerLease reports whether a fault was tried with a longer lease than the user's.
+func (t table) hasLongerLease(k *plan.Kind) bool {
+	return k == plan.LaggingCrash && t.r.Settings.LaggingTTL != t.r.Settings.TTL
+}
+
+// needsLongerLease reports whether lagging replicas broke a lock, but the user's lease ends before a failover.
+func (t table) needsLongerLease(l *tally.Lock) bool {
+	k := plan.LaggingCrash
+	return t.hasLongerLease(k) && l.Cell(k).Worst() == tally.Broke && t.r.Settings.TTL <= l.DownAfter
 }
 
 func (t table) notAtLease() string { return "not at " + duration.Exact(t.r.Settings.TTL) }

@@ -201,10 +201,10 @@ func (d *draft) skew(s spec) []spec {
 	return append(d.now(s), back)
 }
 
-// serverClock gives a Sentinel a pause. That puts it into TILT, which is all that a jump of its clock would do.
+// serverClock gives a Sentinel a pause in place of a jump.
 func (d *draft) serverClock() []spec {
 	if d.on.HasSentinel && !d.isStore() {
-		d.length = max(d.length, timers.TiltTrigger+100*time.Millisecond)
+		d.length = max(d.length, timers.TiltPause)
 	}
 	if !d.isStore() || !d.on.IsRedis {
 		return d.hang()

@@ -14,6 +14,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/history"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/outage"
 	"lockchaos/internal/plural"
 )
 
@@ -89,7 +90,7 @@ func (c *analyser) whyNoLease(p pair, hold facts.Interval) *plan.Kind {
 	delayed := func(fits func(*facts.Fault) bool) bool {
 		return slices.ContainsFunc(c.r.Faults, func(f *facts.Fault) bool { return fits(f) && f.Acted(c.r, p.rival.Called(), hold.End) })
 	}
-	hasLongWork := c.mayOverrun && hold.EndT-hold.StartT > c.ttl()*9/10 && len(g.Extends) == 0
+	hasLongWork := c.mayOverrun && outage.MayOverrun(hold.EndT-hold.StartT, c.ttl()) && len(g.Extends) == 0
 	switch own := c.lateByItself(g, hold, p.rival.Got()).kind; {
 	case c.claimsFalsely(p.rival, p.rival.Got()), own == FalseClaim && !g.Held():
 		return FalseClaim

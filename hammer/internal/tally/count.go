@@ -52,7 +52,7 @@ func RunOf(h *history.History, s *scenario.Scenario) Run {
 	// 0.9.0 marks a shrunk round only by its name.
 	isNamedAfterCause := slices.ContainsFunc(Causes(), func(k *plan.Kind) bool { return k.Name == name }) ||
 		slices.ContainsFunc(checker.IDs(), func(id string) bool { return strings.HasPrefix(name, id) })
-	outlastsLease := func(work locks.Duration) bool { return work > s.Lock.TTL*9/10 } // a client keeps a margin
+	outlastsLease := func(work locks.Duration) bool { return outage.MayOverrun(work.D(), s.Lock.TTL.D()) }
 	return Run{
 		History: h, HasOneServer: servers == 1, mayOverrun: slices.ContainsFunc(s.Workload.Work, outlastsLease), redsync: redsyncUseOf(s.Lock),
 		isRandom: s.About == RandomAbout || isNamedAfterCause, machineTime: s.Workload.For.D() * time.Duration(s.Hosts+servers),

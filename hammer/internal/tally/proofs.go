@@ -25,7 +25,8 @@ func (c *analyser) proofs(faults ...*fault) (all []string) {
 	for _, f := range faults {
 		for _, p := range f.parts {
 			for _, e := range p.Steps {
-				if said[e] = c.onStep(p, e.Fault); said[e] != "" {
+				said[e] = c.onStep(p, e.Fault)
+				if said[e] != "" {
 					steps = append(steps, e)
 				}
 			}

@@ -63,11 +63,11 @@ func (s strike) split() []spec {
 	return []spec{s.lasting(spec{Kind: "partition", How: "split", Hosts: []string{s.worker}, Nodes: s.servers(), Optional: true})}
 }
 
-// jump gives a Sentinel a pause. That puts it into TILT, which is all that a jump of its clock would do.
+// jump gives a Sentinel a pause in place of a jump.
 func (s strike) jump() (all []spec) {
 	const leastJump, mostJump = 5 * time.Millisecond, 24 * time.Hour
 	by := locks.Duration(min(max(s.length, leastJump), mostJump))
-	s.length = timers.TiltTrigger + 100*time.Millisecond
+	s.length = timers.TiltPause
 	for _, name := range s.servers() {
 		f := s.lasting(spec{Kind: "pause-node", Nodes: []string{name}})
 		if slices.Contains(s.in.DataNodes(), name) {

@@ -104,8 +104,10 @@ func lockOf(r *facts.Run) *facts.Lock {
 	return r.Locks[0]
 }
 
-// mayOverrun reports whether a job can outlast its lease without a fault. A client keeps a margin.
-func (l *Lab) mayOverrun() bool { return l.work() > l.ttl()*9/10 && !l.Scenario.Lock.Watchdog }
+// mayOverrun reports whether a job can outlast its lease without a fault.
+func (l *Lab) mayOverrun() bool {
+	return outage.MayOverrun(l.work(), l.ttl()) && !l.Scenario.Lock.Watchdog
+}
 
 // hasTwoHolders also counts a holder that skips its write, because a fault has left it too little of its lease. Work
 // that no guard can protect would have run twice.
