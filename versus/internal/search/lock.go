@@ -104,8 +104,17 @@ func (l *lock) forOtherTimes() string {
 	return l.TextWith("restart_delay=" + column.AutoDelay)
 }
 
+// afterDownAfter returns the time from the end of the down-after until the new master gives the lock. If the lock may
+// need a replica, that replica must first get a full copy.
+func (l *lock) afterDownAfter() time.Duration {
+	if l.External() || l.Column.Lock.Wait > 0 || l.Setup.MinReplicas > 0 {
+		return column.FailoverTime + l.Timers().SyncDelay
+	}
+	return column.FailoverTime
+}
+
 // outlastingTTL returns a lease under which a holder still works after a failover, and after a delayed restart.
 func (l *lock) outlastingTTL() time.Duration {
-	longest := max(l.Setup.DownAfter+column.FailoverTime, l.Setup.RestartDelay)
+	longest := max(l.Setup.DownAfter+l.afterDownAfter(), l.Setup.RestartDelay)
 	return (longest*4/3 + time.Second - 1).Truncate(time.Second)
 }

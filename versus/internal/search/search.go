@@ -8,7 +8,6 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/faults"
-	"lockchaos/internal/column"
 	"lockchaos/internal/spare"
 	"lockchaos/runner"
 	"lockchaos/scenario"
@@ -84,7 +83,7 @@ func (d *draft) isWorthRealRun(column *lock) bool {
 // uncoversLag reports whether a replica lags, and the lease outlasts its promotion although the user's may not.
 func (d *draft) uncoversLag(l *lock) bool {
 	lags := slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.Kind == "cut-replication" })
-	mayEndFirst := l.settings.TTL < l.settings.DownAfter+column.FailoverTime
+	mayEndFirst := l.settings.TTL < l.settings.DownAfter+l.afterDownAfter()
 	return lags && mayEndFirst && l.System.Sentinels > 0 && d.settings.TTL > l.settings.TTL
 }
 
