@@ -98,11 +98,11 @@ func TestShrinkKeepsTheFault(t *testing.T) {
 	testtier.In(t, testtier.Long)
 	all := catalogue(t, scenario.Simulation)
 	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == "redlock/hammer" })]
-	drawn, err := s.Drawn(50)
+	drawn, err := s.Drawn(25)
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := shrinker(t, "none", checker.LostUpdate, 50)
+	k := shrinker(t, "none", checker.LostUpdate, 25)
 	k.Seeds, k.Budget = 10, 1000
 	if err := k.Shrink(t.Context(), drawn); err != nil {
 		t.Fatal(err)

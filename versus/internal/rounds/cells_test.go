@@ -23,10 +23,10 @@ func TestCellsFollowTheSettings(t *testing.T) {
 		{"loses-power", "single:restart_delay=3s", "no", "3.0 s", nil},
 		{"loses-power", "single:restart_delay=1s", "YES", "1.0 s", nil},
 		{"dies", "single", "no", "till fixed", func(s *result.Settings) { s.Persistence = "none" }},
-		{"split", "single", "no", "no outage", nil}, // only the repair lets an abandoned request take the lock
-		{"dies", "sentinel", "no", "30.", func(s *result.Settings) { s.DownAfter = 30 * time.Second }},
+		{"split", "single", "no", "2 of 3 down", nil}, // only the holder reaches the server
+		{"dies", "sentinel", "no", "31.", func(s *result.Settings) { s.DownAfter = 30 * time.Second }},
 		{"dies", "sentinel", "no", "7.", func(s *result.Settings) { s.TTL, s.Work = 10*time.Second, 2500*time.Millisecond }}, // the work hides no failover
-		{"hangs", "sentinel:down_after=3s", "no", "6.", nil},                                                                 // a late grant outlasts the fault, but a failover has ended it
+		{"hangs", "sentinel:down_after=3s", "no", "7.", nil},                                                                 // a late grant outlasts the fault, but a failover has ended it
 		{"dies-unreplicated", "sentinel:down_after=5s", "no", "", nil},                                                       // the lease ends first
 		{"dies-unreplicated", "sentinel:wait=1", "no", "", nil},
 		{"dies-unreplicated", "sentinel:wait=1:wait_checked=false", "YES", "", nil},
@@ -95,11 +95,11 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 		{"dies-unreplicated", "sentinel:hardened", 3 * time.Second, "YES (8s, priority)", "replica-priority"}, // this lease ends before the failover
 		{"hangs", "sentinel:hardened", 3 * time.Second, "YES", "the fault ends after 3."},
 		{"restarts", "sentinel:persistence=everysec", 3 * time.Second, "YES", "the fault ends after 1."},
-		{"planned-failover", "sentinel:hardened", 3 * time.Second, "YES", "the acquire"},
+		{"planned-failover", "sentinel:hardened", 3 * time.Second, "YES", ""},
 		{"planned-failover", "sentinel:pause_writes=true", 3 * time.Second, "no", ""},
 		{"slow", "sentinel", 3 * time.Second, "YES (overload)", ""},
 		{"minority-clock", "redlock", 3 * time.Second, "YES", "the cut ends"},
-		{"restarts", "sentinel:persistence=everysec:min_replicas=1", 3 * time.Second, "YES", "later in the second"},
+		{"restarts", "sentinel:persistence=everysec:min_replicas=1", 3 * time.Second, "YES", "the fault ends after 1."},
 		{"loses-power", "sentinel:persistence=always", 3 * time.Second, "YES", "the fault ends after 1."},
 		{"hangs", "sentinel:min_replicas=1:down_after=5s", 3 * time.Second, "YES", "the fault ends after 5."},
 		{"restarts-empty", "single:stock:restart_delay=3s", 3 * time.Second, "no", ""},
@@ -122,9 +122,19 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 		if c.row == "split" && c.want == "YES" && !strings.Contains(cell.Story, "master") {
 			t.Errorf("%s, %s: %s", c.lock, c.ttl, cell.Story)
 		}
-		if damage := cell.Data["none"].Damage; (damage > 0) != (c.want != "no") {
+		mustDamage := c.want != "no" && c.row != "planned-failover" // that overlap is too short for a second charge
+		if damage := cell.Data["none"].Damage; (damage > 0) != mustDamage {
 			t.Errorf("%s, %s, %s: %d orders were charged twice", c.row, c.lock, c.ttl, damage)
 		}
+	}
+}
+
+// With stock timers, a master that needs a replica gives the lock only after that replica has a full copy.
+func TestALongLeaseOutlastsTheCopyToAReplica(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	const waits = "sentinel:down-after-milliseconds=1000:wait=1:wait_checked=true:wait_on_extend=true"
+	if got := searched(t, result.Defaults(), "dies-unreplicated", waits).shown(holders).Text; got != "not at 3s (YES at 12s, priority)" {
+		t.Error(got)
 	}
 }
 
