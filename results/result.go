@@ -110,7 +110,11 @@ type Check struct {
 }
 
 // Cell is one cell of the table of a hammer. Tone is its class on a page.
-type Cell struct{ Lock, Row, Text, Tone string }
+type Cell struct {
+	Lock, Row, Text, Tone string
+	// Name is that of the cell's rate or check, or "".
+	Name string
+}
 
 // Rate says how often one kind of fault broke one lock.
 type Rate struct {

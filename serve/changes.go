@@ -19,6 +19,7 @@ import (
 type change struct {
 	Status      results.Status
 	Name, Words string
+	failures    []report.Failure
 }
 
 // baseline returns the first of some older batches that is complete, else the first, else nil.
@@ -63,20 +64,31 @@ func changeOf(r *results.Result, x *report.Comparison) change {
 	case x != nil && len(x.Failures) > 0:
 		var names []string
 		for _, f := range x.Failures {
-			names = append(names, strings.TrimSuffix(f.Name+" ("+f.Part+")", " ()"))
+			names = append(names, strings.TrimSuffix(withCell(f, r)+" ("+f.Part+")", " ()"))
 		}
 		if more := len(names) - mostNames; more > 0 {
 			names = append(names[:mostNames], plural.Count(more, "other failure"))
 		}
-		return change{results.Failed, "WORSE", "New: " + strings.Join(names, "; ") + "."}
+		return change{Status: results.Failed, Name: "WORSE", Words: "New: " + strings.Join(names, "; ") + ".", failures: x.Failures}
 	case r.Status() != results.Failed:
-		return change{r.Status(), report.StatusWord(r.Status()), answer}
+		return change{Status: r.Status(), Name: report.StatusWord(r.Status()), Words: answer}
 	case x == nil:
-		return change{results.Known, "first result, failed", answer}
+		return change{Status: results.Known, Name: "first result, failed", Words: answer}
 	case x.ExitCode() != results.ExitExpected || x.Empty():
-		return change{results.Unanswered, report.StatusWord(results.Unanswered), answer + " A new failure may be hidden."}
+		return change{Status: results.Unanswered, Name: report.StatusWord(results.Unanswered), Words: answer + " A new failure may be hidden."}
 	}
-	return change{results.Known, "nothing new", answer}
+	return change{Status: results.Known, Name: "nothing new", Words: answer}
+}
+
+// withCell adds what the cell of a failure says, because the name of a fault is no outcome.
+func withCell(f report.Failure, r *results.Result) string {
+	for _, part := range r.Leaves() {
+		i := slices.IndexFunc(part.Table, func(c results.Cell) bool { return c.Name == f.Name })
+		if i >= 0 && (f.Part == "" || f.Part == part.Title()) {
+			return f.Name + ", " + part.Table[i].Text
+		}
+	}
+	return f.Name
 }
 
 // compared returns a comparison with a gap if a result cannot be read. The error could name a path.

@@ -1,11 +1,12 @@
 package serve
 
 import (
-	"cmp"
 	"html/template"
 	"slices"
 
 	"lockchaos/internal/document"
+	"lockchaos/internal/lazy"
+	"lockchaos/report"
 	"lockchaos/results"
 )
 
@@ -62,9 +63,8 @@ func lockTable(lock string, nights []night) document.Table {
 				rows = append(rows, document.Row{Label: c.Row, Cells: slices.Repeat([]document.Cell{{Text: "-"}}, len(nights))})
 			}
 			rows[i].Cells[column] = document.Cell{Text: c.Text}
-			isWorse := column > 0 && cmp.Or(n.Changes[n.hammer.Title()], n.Change()).Status == results.Failed
-			if isWorse && rows[i].Cells[column-1].Text != c.Text { // a known failure gets no colour
-				rows[i].Cells[column] = document.Cell{Text: c.Text, Count: "changed", Tone: document.Tone(c.Tone)}
+			if slices.ContainsFunc(n.failures(), func(f report.Failure) bool { return isAbout(f, c) }) { // a known failure gets no colour
+				rows[i].Cells[column] = document.Cell{Text: c.Text, Count: "worse", Tone: document.Bad}
 			}
 		}
 	}
@@ -73,6 +73,21 @@ func lockTable(lock string, nights []night) document.Table {
 	}
 	t.Groups = [][]document.Row{slices.DeleteFunc(rows, neverHappened)}
 	return t
+}
+
+// failures returns the new failures of the hammer, which may be the whole result.
+func (n night) failures() []report.Failure {
+	if c, isPart := n.Changes[n.hammer.Title()]; isPart {
+		return c.failures
+	}
+	return n.Change().failures
+}
+
+// ofTheWork matches the words that tell a failure of the work from two holders in the same cell.
+var ofTheWork = lazy.Compile(`work (during|after) |, outage$|: keeps working$`)
+
+func isAbout(f report.Failure, c results.Cell) bool {
+	return c.Name != "" && ofTheWork.ReplaceAllString(f.Name, "") == c.Name
 }
 
 // commits names the commit of the user's repository, and that of chaos.

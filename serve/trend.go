@@ -111,6 +111,23 @@ type point struct {
 	Changes map[string]change
 }
 
+// String names the series as its newest batch does.
+func (p *trendPage) String() string {
+	if len(p.Points) == 0 {
+		return p.series.String()
+	}
+	return p.Newest().String()
+}
+
+// String leaves out the world of a suite if one of its parts ran in another.
+func (b *batch) String() string {
+	s := b.series
+	if slices.ContainsFunc(b.Result.Parts, func(part *results.Result) bool { return part.World != s.World }) {
+		s.World = ""
+	}
+	return s.String()
+}
+
 // Newest returns the last point.
 func (p *trendPage) Newest() point { return p.Points[len(p.Points)-1] }
 

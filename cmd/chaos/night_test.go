@@ -135,6 +135,25 @@ func TestOnlyANewFailureMakesANightRed(t *testing.T) {
 	}
 }
 
+// Each seed gives other counts, but only the fault that compare names is worse.
+func TestTheTrendMarksOnlyTheCellThatGotWorse(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	root := t.TempDir()
+	for night, lock := range []string{"single:restart_delay=2s", "single"} {
+		suite := filepath.Join(t.TempDir(), "suite.yaml")
+		write(t, suite, fmt.Sprintf("suite: locks\nhammers:\n  - {name: ours, on: sim, locks: [%q], guard: [none], faults: [pause, restart], workers: 2, for: %ds}\n", lock, 60+10*night))
+		command(t, "run", suite, "--results", root).expect(t, results.ExitExpected)
+	}
+	page := reported(t, root, "--trend")
+	contains(t, "the trend", page, "<h2>Suite locks</h2>", "New: single: restart, broke ")
+	_, paused, _ := strings.Cut(page, "the holder is paused")
+	paused, restarted, _ := strings.Cut(paused, "a server restarts")
+	if strings.Contains(paused, ">worse<") || strings.Count(restarted, ">worse<") != 1 {
+		t.Errorf("only the restart is worse:\n%s\n%s", paused, restarted)
+	}
+}
+
 func TestKilledNightIsIncomplete(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()

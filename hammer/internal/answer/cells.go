@@ -80,8 +80,20 @@ func Cells(r *tally.Result) (all []results.Cell) {
 	}
 	for _, l := range lines {
 		for i, c := range l.Cells {
-			all = append(all, results.Cell{Lock: t.locks[i].Series, Row: l.Label, Text: joined(c.Text, c.Count), Tone: string(c.Tone)})
+			series := t.locks[i].Series
+			all = append(all, results.Cell{Lock: series, Row: l.Label, Text: joined(c.Text, c.Count), Tone: string(c.Tone), Name: c.nameIn(series)})
 		}
 	}
 	return all
+}
+
+// nameIn returns the name under which Describe has the rate or check of a cell.
+func (c cell) nameIn(series string) string {
+	switch {
+	case c.kind != nil:
+		return series + ": " + c.kind.Name
+	case c.row != nil:
+		return series + ", guard " + c.row.Guard
+	}
+	return ""
 }

@@ -47,7 +47,7 @@ func (t table) causes() (all []line) {
 // eachCause counts the incidents of every cause, also of one that no lock had.
 func (t table) eachCause() (all []line) {
 	for _, k := range tally.Causes() {
-		all = append(all, t.line(0, "two holders: "+k.Row, func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)) }))
+		all = append(all, t.line(0, "two holders: "+k.Row, func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)).about(k) }))
 	}
 	return all
 }
