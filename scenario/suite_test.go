@@ -42,6 +42,7 @@ func TestBadSuites(t *testing.T) {
 		name, text string
 		line       int
 	}{
+		{"a colon in braces", head + "hammers:\n  - {locks: [single:hardened]}\n", 4},
 		{"no scenarios", head, 1},
 		{"empty list", head + "scenarios: []\n", 3},
 		{"scenarios that are not a list", head + "scenarios: single/baseline\n", 3},

@@ -43,7 +43,11 @@ func locate(err error, source []byte, file string, t reflect.Type) error {
 		return &Error{File: file, Message: escape(err.Error())}
 	}
 	if wrong, ok := errors.AsType[*yaml.TypeError](err); ok && wrong.SrcType != nil && wrong.DstType != nil {
-		return AtToken(file, y.GetToken(), fmt.Sprintf("this is %s, expected %s", typeWords(wrong.SrcType), typeWords(wrong.DstType)))
+		message := fmt.Sprintf("this is %s, expected %s", typeWords(wrong.SrcType), typeWords(wrong.DstType))
+		if wrong.SrcType.Kind() == reflect.Map && wrong.DstType.Kind() == reflect.String {
+			message += "; put a text with a colon in quotes"
+		}
+		return AtToken(file, y.GetToken(), message)
 	}
 	return AtToken(file, y.GetToken(), y.GetMessage()+suggestKeys(source, err, t))
 }
