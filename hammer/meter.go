@@ -37,9 +37,10 @@ type meter struct {
 	// past is the planned time of the earlier rounds, and length that of a run of this one. waves is as in Call.waves.
 	past, length time.Duration
 	waves        int
-	step         string // after the rounds
-	lines        int    // on the terminal now
-	invites      bool   // see invite
+	share        float64 // as shown last
+	step         string  // after the rounds
+	lines        int     // on the terminal now
+	invites      bool    // see invite
 }
 
 func startMeter(interrupt <-chan struct{}, r *tally.Result, e estimate, to io.Writer, columns int) *meter {
@@ -123,21 +124,26 @@ func (m *meter) progress() answer.Progress {
 		if t.noun != "" {
 			p.Doing = cmp.Or(p.Doing, "Fault: "+t.noun+".") // the other runs get the same faults
 		}
-		slowest = min(slowest, t.position(m.length))
-		sum += t.position(m.length)
+		position := t.position(m.length)
+		if m.estimate.isSimulated {
+			position = min(t.latest, m.length)
+		}
+		slowest = min(slowest, position)
+		sum += position
 	}
 	now := time.Now()
 	switch n := time.Duration(len(m.tails)); {
-	case n == 0, m.estimate.isSimulated:
-	case m.waves > 1:
+	case n == 0:
+	case m.waves > 1, m.estimate.isSimulated:
 		m.estimate.advance(m.past+time.Duration(m.waves)*sum/n, now)
 	default:
 		m.estimate.advance(m.past+slowest, now)
 	}
 	p.Left = m.estimate.left(now)
 	if p.Left > 0 {
-		p.Share = 1 - p.Left.Seconds()/(now.Sub(m.began)+p.Left).Seconds()
+		m.share = max(m.share, 1-p.Left.Seconds()/(now.Sub(m.began)+p.Left).Seconds()) // a later end only holds the bar
 	}
+	p.Share = m.share
 	return p
 }
 
@@ -198,7 +204,7 @@ func (m *meter) draw() {
 func (m *meter) replace(text string) {
 	erase := ""
 	if m.lines > 0 {
-		erase = fmt.Sprintf("\r\x1b[%dA\x1b[J", m.lines)
+		erase = "\r" + strings.Repeat("\x1b[A\x1b[2K", m.lines) // line by line: tmux keeps a screen that is cleared at once
 	}
 	fmt.Fprint(m.to, erase+text) // one write, so that nothing flickers
 	m.lines = strings.Count(text, "\n")

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"lockchaos/hammer/internal/answer"
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/internal/testtier"
 )
@@ -61,9 +62,36 @@ func TestTheCellsFillInWhileAHistoryGrows(t *testing.T) {
 			t.Errorf("expected %s:\n%s", step.want, &screen)
 		}
 	}
-	if !strings.HasPrefix(screen.String(), "\r\x1b[8A") {
+	if !strings.HasPrefix(screen.String(), "\r"+strings.Repeat("\x1b[A\x1b[2K", 8)+"Two") {
 		t.Errorf("the meter does not write over its eight lines: %q", &screen)
 	}
+}
+
+func TestATableThatDoesNotFitStillShowsEachLock(t *testing.T) {
+	r := saved(t).result
+	text := strings.Join(strings.Fields(answer.SoFar(r, answer.Progress{}, 80, 10)), " ")
+	for _, want := range []string{"one Redis in 4 ways with the lock alone", "Redlock (5) in 4 ways with the lock alone", "0 % done"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("expected %s: %s", want, text)
+		}
+	}
+}
+
+func TestTheBarFollowsVirtualTimeAndNeverGoesBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, record := followed(t, new(strings.Builder), 0, round{length: 100 * time.Second})
+		m.estimate.isSimulated = true
+		time.Sleep(time.Second)
+		record(`{"t":50000000000,"kind":"return","do":"write","result":"ok"}` + "\n")
+		if p := m.progress(); p.Share != 0.5 || p.Left != time.Second {
+			t.Errorf("after half of the run: %+v", p)
+		}
+		time.Sleep(5 * time.Second)
+		m.estimate.planned *= 2
+		if p := m.progress(); p.Share != 0.5 || p.Left != 18*time.Second {
+			t.Errorf("with twice the plan: %+v", p)
+		}
+	})
 }
 
 func TestALogCorrectsItsEstimate(t *testing.T) {

@@ -24,9 +24,10 @@ type tail struct {
 	opened time.Time
 
 	answer.Glimpse
-	hasAnswer bool  // from the resource
-	isShared  bool  // the lock may have several holders
-	grant     int64 // the latest one
+	hasAnswer bool          // from the resource
+	isShared  bool          // the lock may have several holders
+	grant     int64         // the latest one
+	latest    time.Duration // the time of the latest line that counts, in the run
 	// These describe the latest fault.
 	kind, noun string
 	try        int
@@ -55,6 +56,7 @@ func (t *tail) read() {
 func (t *tail) count(line []byte) {
 	has := func(text string) bool { return bytes.Contains(line, []byte(text)) }
 	var e struct {
+		T            time.Duration
 		Grant, Value int64
 		Fault        history.FaultStep
 	}
@@ -78,6 +80,7 @@ func (t *tail) count(line []byte) {
 	case has(`"kind":"announce"`):
 		t.isShared = has(`"permits"`)
 	}
+	t.latest = max(t.latest, e.T)
 }
 
 func (t *tail) begin(f history.FaultStep) {

@@ -103,14 +103,21 @@ func (c *Call) measureYear(ctx context.Context, batch runner.Batch, meter *meter
 		p.bubble = batch.Around
 	}
 	p.processors = min(batch.Jobs, runtime.GOMAXPROCS(0))
-	columns := float64(c.yearColumns())
-	p.show = func(lock string, share float64) { meter.followYear(lock, (float64(len(p.Columns))+share)/columns) }
+	done := 0
+	measure := func(l *lock, text string) year.Column {
+		p.show = func(lock string, share float64) {
+			meter.followYear(lock, (float64(done)+share*float64(l.Machines))/float64(c.yearMachines()))
+		}
+		col := c.yearOf(ctx, l, text)
+		done += l.Machines
+		return col
+	}
 	for _, l := range c.locks {
-		col := c.yearOf(ctx, l, l.Text)
+		col := measure(l, l.Text)
 		col.IsSuspect = !c.result.IsSound(c.result.Lock(col.Name))
 		p.Columns = append(p.Columns, col)
 		if l == c.withoutRecipe() {
-			col := c.yearOf(ctx, l, l.Text+":"+column.Hardened)
+			col := measure(l, l.Text+":"+column.Hardened)
 			col.Name, col.IsRecipe = col.Name+" "+recipeName, true
 			p.Columns = append(p.Columns, col)
 		}
@@ -184,10 +191,10 @@ func (c *Call) yearOf(ctx context.Context, l *lock, text string) year.Column {
 	return col
 }
 
-// passesOf runs the passes of one lock on all processors, and shows how far they have come. The second pass is the
-// longest.
+// passesOf runs the passes of one lock on all processors, and shows how far they have come. Each of the last
+// three passes can be empty, or three times as long as the one before.
 func (p *yearPlan) passesOf(ctx context.Context, lock string) year.Each {
-	shares := []float64{0, 0.05, 0.55, 0.75, 0.9, 1}
+	shares := []float64{0, 0.05, 0.4, 0.52, 0.7, 1}
 	return func(n int, do func(int) error) error {
 		from, to := shares[0], shares[1]
 		shares = shares[1:]
@@ -199,20 +206,24 @@ func (p *yearPlan) passesOf(ctx context.Context, lock string) year.Each {
 	}
 }
 
-func (c *Call) yearColumns() int {
-	if c.withoutRecipe() != nil {
-		return len(c.locks) + 1
+// yearMachines counts the machines of all columns. The time to simulate a column grows with them.
+func (c *Call) yearMachines() (n int) {
+	for _, l := range c.locks {
+		n += l.Machines
+		if l == c.withoutRecipe() {
+			n += l.Machines
+		}
 	}
-	return len(c.locks)
+	return max(1, n)
 }
 
 // expectedYear is a first guess for the meter.
 func (c *Call) expectedYear() time.Duration {
-	const eachColumn = 4 * time.Second
+	const eachMachine = 1200 * time.Millisecond
 	if c.year == nil || c.year.bubble == nil || !slices.ContainsFunc(c.locks, func(l *lock) bool { return !l.External() }) {
 		return 0
 	}
-	return eachColumn * time.Duration(c.yearColumns())
+	return eachMachine * time.Duration(c.yearMachines())
 }
 
 // flagsFor returns the flags that would give a lock of the call the timeouts of another column.

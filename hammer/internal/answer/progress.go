@@ -11,6 +11,7 @@ import (
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/internal/document"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/plural"
 )
 
 // This file words a hammer that still runs.
@@ -57,25 +58,46 @@ func (p Progress) Line() string {
 	return joined(words+".", p.Doing)
 }
 
-// SoFar returns the table of a call that still runs, and a bar. It leaves out what does not fit a terminal.
+// SoFar returns the table of a call that still runs, and a bar. A table that does not fit the terminal becomes a summary.
 func SoFar(r *tally.Result, p Progress, columns, rows int) string {
 	const barWide = 24
 	t := tableOf(r)
 	t.running = &p
-	var text strings.Builder
-	d := document.Document{Blocks: one(t.grid("Two holders so far?", t.runningFaults(), t.runningData()))}
-	_ = d.Terminal(&text, document.Screen, columns-1) // a Builder takes everything
 	filled := int(barWide * p.Share)
-	doing := p.Doing
-	p.Doing = ""
-	lines := strings.Split(text.String(), "\n")
-	lines = append(lines, "["+strings.Repeat("#", filled)+strings.Repeat("-", barWide-filled)+"] "+p.Line(), joined(doing, "Ctrl-C ends the test."))
-	text.Reset()
+	bar := "[" + strings.Repeat("#", filled) + strings.Repeat("-", barWide-filled) + "] " + Progress{Share: p.Share, Left: p.Left}.Line()
+	linesWith := func(table document.Table) []string {
+		var text strings.Builder
+		_ = document.Document{Blocks: one(table)}.Terminal(&text, document.Screen, columns-1) // a Builder takes everything
+		return append(strings.Split(text.String(), "\n"), bar, joined(p.Doing, "Ctrl-C ends the test."))
+	}
+	lines := linesWith(t.grid("Two holders so far?", t.runningFaults(), t.runningData()))
+	if len(lines) >= rows {
+		lines = linesWith(t.runningSummary())
+	}
+	var text strings.Builder
 	for _, line := range lines[max(0, len(lines)-max(2, rows-1)):] {
 		letters := []rune(line)
 		text.WriteString(string(letters[:min(len(letters), columns-1)]) + "\n")
 	}
 	return text.String()
+}
+
+// runningSummary has a row for each lock. It counts the ways to two holders, and names the last guard that failed.
+func (t table) runningSummary() document.Table {
+	faults, data := t.runningFaults(), t.runningData()
+	var rows []document.Row
+	for i, l := range t.locks {
+		isGood := func(l line) bool { return l.Cells == nil || l.Cells[i].Tone != bad }
+		cells := []document.Cell{{Text: notYetCell.Text}, {Text: notYetCell.Text}}
+		if ways := slices.DeleteFunc(slices.Clone(faults), isGood); len(ways) > 0 {
+			cells[0].Text = "in " + plural.Count(len(ways), "way")
+		}
+		if guards := slices.DeleteFunc(slices.Clone(data), isGood); len(guards) > 0 {
+			cells[1].Text = guards[len(guards)-1].Label
+		}
+		rows = append(rows, document.Row{Indent: 1, Label: l.Name, Cells: cells})
+	}
+	return document.Table{Corner: "What has gone wrong?", Columns: []document.Column{{Name: "two holders"}, {Name: "wrong data"}}, Groups: [][]document.Row{rows}}
 }
 
 // The cells of a test that still runs. They are as wide as the later ones, so that the table stands still.
@@ -114,7 +136,7 @@ func (t table) runningCell(l *tally.Lock, k *plan.Kind) cell {
 		hasBegun = hasBegun || isKnown
 		hasBroken = hasBroken || broke
 	}
-	hasOwnLease := k == plan.LaggingCrash && t.r.Settings.LaggingTTL != t.r.Settings.TTL
+	hasOwnLease := t.hasLongerLease(k)
 	switch {
 	case !l.Applies(k), hasOwnLease && l.Cell(k).Worst() == tally.Broke:
 		return t.faultCell(l, k)
