@@ -76,7 +76,7 @@ func TestAllFormatsGiveTheSameDecisionAndConditions(t *testing.T) {
 				t.Errorf("the %s lacks %q:\n%s", format, says, text)
 			}
 			for part := range strings.SplitSeq(markup["terminal"].ReplaceAllString(screen, ""), "\n\n") {
-				words := strings.TrimPrefix(strings.Join(strings.Fields(part), " "), "Then take") // the page begins with that paragraph
+				words := strings.Join(strings.Fields(part), " ")
 				if isTable := strings.Contains(part, "   "); !isTable && !strings.Contains(text, words) {
 					t.Errorf("%s: the %s lacks %q", says, format, words)
 				}

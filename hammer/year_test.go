@@ -64,9 +64,10 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 	c, _ := simulated(t, o, nil)
 	y := c.result.Year
 	for budget, says := range map[time.Duration][]string{
-		y.Budget:         {"Then take one Redis: its minutes without work, 31 a year, fit a budget of 53 (99.99 %).", "If a dead server takes over 26 min to replace, take Sentinel."},
-		10 * time.Minute: {"Then take Sentinel:", "If a dead server takes under 4.5 min to replace, take one Redis."},
-		time.Minute:      {"Then take Redlock (5) with our recipe:", "docs/redsync.md"},
+		y.Budget:         {"Take one Redis: its minutes without work, 31 a year, fit a budget of 53 (99.99 %).", "If a dead server takes over 26 min to replace, take Sentinel."},
+		10 * time.Minute: {"Take Sentinel:", "If a dead server takes under 4.5 min to replace, take one Redis."},
+		time.Minute:      {"Take Redlock (5) with our recipe:", "docs/redsync.md"},
+		time.Millisecond: {"No measured lock keeps", "(99.999999997 %)"},
 		0:                {"within a budget of 0 (100 %) a year. The nearest is Redlock (5) with our recipe"},
 	} {
 		y.Budget = budget
@@ -84,6 +85,14 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 	checks := c.Describe().Checks
 	if c.result.Year = nil; !reflect.DeepEqual(c.Describe().Checks, checks) {
 		t.Error("the year has changed what compare reads")
+	}
+}
+
+func TestTheHeadingNamesADownAfterThatTheYearLacks(t *testing.T) {
+	c := saved(t)
+	c.result.Year.TTL = c.result.Settings.TTL
+	if heading := inTerminal(t, c)[:100]; !strings.Contains(heading, "lease 1 s, down-after 1 s.") {
+		t.Error(heading)
 	}
 }
 

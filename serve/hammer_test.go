@@ -129,12 +129,14 @@ func (x *tab) checkLayout(t *testing.T, page string) {
 	}
 }
 
+var quickYear = []string{"crashes=0/year", "hangs=0/year", "cuts=0/year", "splits=0/year", "jumps=0/year", "upgrades=0/year"}
+
 func TestThePageOfAHammerFitsEachScreen(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	one, six, random := hammer.Defaults(), hammer.Defaults(), hammer.Defaults()
 	one.Locks = []string{"sentinel"}
 	six.Locks, six.Guards = []string{"single", "single:hardened", "single-bare-del", "sentinel", "redsync-single", "redlock:hardened"}, []string{"none"}
-	six.Assume = []string{"crashes=0/year", "hangs=0/year", "cuts=0/year", "splits=0/year", "jumps=0/year", "upgrades=0/year"} // a quick year
+	six.Assume = quickYear
 	random.Locks, random.Faults, random.For = []string{"sentinel"}, []string{"random"}, 2*time.Minute
 	for name, o := range map[string]hammer.Options{"one lock": one, "six locks": six, "random faults": random} {
 		t.Run(name, func(t *testing.T) {
@@ -143,6 +145,18 @@ func TestThePageOfAHammerFitsEachScreen(t *testing.T) {
 			x.checkRequests(t, "")
 		})
 	}
+}
+
+func TestTheTableOfManyLocksFitsTheFirstScreen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	o := hammer.Defaults()
+	o.Locks, o.Workers = []string{"single", "single:hardened", "sentinel", "sentinel:hardened", "redlock:hardened"}, 2
+	o.Assume = quickYear
+	page, x := mailedPage(t, o), newTab(t)
+	x.do(t, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(page))
+	x.expect(t, "on the first screen", map[string]string{`document.querySelector(".breaks table").getBoundingClientRect().bottom <= innerHeight`: "true"})
+	x.do(t, chromedp.EmulateViewport(390, 800))
+	x.expect(t, "on a phone", map[string]string{`getComputedStyle(document.querySelector(".breaks td[data-name]"), "::before").content`: `"one Redis"`})
 }
 
 func TestTheFirstScreenOfAHammerHasTheAnswer(t *testing.T) {

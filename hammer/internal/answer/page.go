@@ -152,7 +152,8 @@ func (t table) isFailure(l *tally.Lock, row *tally.Row, x tally.Incident) bool {
 // rank puts a failure first, and then a paused holder that loses many updates with the lock to take.
 func (c candidate) rank() []int64 {
 	points := map[bool]int64{true: 1}
-	return []int64{points[c.isFailure], points[c.Lost > 0], points[c.Kind == plan.Pause.Name], points[c.isTaken], c.Lost}
+	isPause := c.Kind == plan.Pause.Name || c.Kind == tally.PausedHolder.Name
+	return []int64{points[c.isFailure], points[c.Lost > 0], points[isPause], points[c.isTaken], c.Lost}
 }
 
 // yearChart has a bar for the minutes without work of each lock, and a line for the budget.

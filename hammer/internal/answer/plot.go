@@ -130,13 +130,27 @@ func timeline(r *tally.Result, x *tally.Exhibit) document.Figure {
 	}
 	k.Bands = append(k.Bands, overlaps(t)...)
 	key := "A bar is a hold of the lock."
-	if i := slices.IndexFunc(t.Wrong, func(at int64) bool { return t.Fault == nil || at >= t.Fault.From.Milliseconds() }); i >= 0 {
-		k.Bands = append(k.Bands, drawing.Span{Name: "wrong write", Colour: red, From: ms(t.Wrong[i]), To: ms(t.Wrong[i])})
+	if at, isFound := worstWrite(t); isFound {
+		k.Bands = append(k.Bands, drawing.Span{Name: "wrong write", Colour: red, From: ms(at), To: ms(at)})
 	}
 	if t.Refused != nil {
 		key += " A cross is a refused read or write."
 	}
 	return document.Figure{Pictures: []document.Picture{picture(k)}, Caption: key}
+}
+
+// worstWrite returns the time of the wrong write that lowered the value most, since the fault.
+func worstWrite(t tally.Timeline) (at int64, isFound bool) {
+	wrong := slices.DeleteFunc(slices.Clone(t.Wrong), func(at int64) bool { return t.Fault != nil && at < t.Fault.From.Milliseconds() })
+	if len(wrong) == 0 {
+		return 0, false
+	}
+	drops := map[int64]int64{}
+	for i := 1; i < len(t.Values); i++ {
+		at := t.Values[i][0]
+		drops[at] = max(drops[at], t.Values[i-1][1]-t.Values[i][1])
+	}
+	return slices.MaxFunc(wrong, func(a, b int64) int { return cmp.Compare(drops[a], drops[b]) }), true
 }
 
 // lanes has one for each worker that the story names, and one for all others.

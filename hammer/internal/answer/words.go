@@ -39,7 +39,26 @@ func heading(r *tally.Result) string {
 	if r.World == scenario.Remote && r.Staging == nil { // there, the runs may have followed each other
 		length += " for each lock and guard"
 	}
-	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, length, duration.Exact(s.TTL))
+	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s%s.", s.Workers, what, where, length, duration.Exact(s.TTL), otherDownAfter(r))
+}
+
+// otherDownAfter names the down-after of the table if that of the year differs. With the same lease in both, a reader
+// would take the two for equal.
+func otherDownAfter(r *tally.Result) string {
+	y := r.Year
+	if y == nil || y.DownAfter == 0 || y.TTL != r.Settings.TTL {
+		return ""
+	}
+	var others []string
+	for _, l := range r.Locks() {
+		if words := duration.Exact(l.DownAfter); l.DownAfter > 0 && l.DownAfter != y.DownAfter && !slices.Contains(others, words) {
+			others = append(others, words)
+		}
+	}
+	if others == nil {
+		return ""
+	}
+	return ", down-after " + plural.List(others, "or")
 }
 
 func dataName(r *tally.Result) string {

@@ -180,8 +180,12 @@ func assumed(y *year.Year) string {
 }
 
 func budgetOf(y *year.Year) string {
-	share := 100 - 100*y.Budget.Seconds()/year.Length.Seconds()
-	return fmt.Sprintf("%s (%s %%)", rough(y.Budget.Minutes()), strconv.FormatFloat(math.Round(share*1e5)/1e5, 'f', -1, 64))
+	percent := 100 * y.Budget.Seconds() / year.Length.Seconds()
+	scale := 1e5
+	for percent > 0 && percent*scale < 1 { // a tiny budget must not read 100 %
+		scale *= 10
+	}
+	return fmt.Sprintf("%s (%s %%)", rough(y.Budget.Minutes()), strconv.FormatFloat(math.Round((100-percent)*scale)/scale, 'f', -1, 64))
 }
 
 // choice names the lock to take, its price, and the nearest assumption that changes that.
@@ -199,10 +203,10 @@ func (t table) choice() string {
 	}
 	if y.Take == "" {
 		best := slices.MinFunc(y.Candidates(), func(a, b year.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
-		return joined(guard, fmt.Sprintf("No lock keeps its minutes without work within a budget of %s a year. The nearest is %s, with %s.%s",
+		return joined(guard, fmt.Sprintf("No measured lock keeps its minutes without work within a budget of %s a year. The nearest is %s, with %s.%s",
 			budgetOf(y), best.Name, amount(best.Without), among), nearest(y))
 	}
-	return joined(guard, fmt.Sprintf("Then take %s: its minutes without work, %s a year, fit a budget of %s.%s",
+	return joined(guard, fmt.Sprintf("Take %s: its minutes without work, %s a year, fit a budget of %s.%s",
 		y.Take, amount(y.Find(y.Take).Without), budgetOf(y), among), recipeAdvice(y), nearest(y))
 }
 
@@ -235,7 +239,7 @@ func nearest(y *year.Year) string {
 	if c == nil {
 		return "No single assumption changes that."
 	}
-	than, then := "under ", "no lock fits"
+	than, then := "under ", "no measured lock fits"
 	if c.IsMore {
 		than = "over "
 	}
@@ -251,8 +255,8 @@ func nearest(y *year.Year) string {
 // forUnguardedWork compares the faults with two holders. They do not decide, because a pause breaks each lock.
 func (t table) forUnguardedWork() string {
 	y := t.r.Year
-	if y == nil || y.Safest == "" {
+	if y == nil || y.Safest == nil {
 		return ""
 	}
-	return "For unguarded work, " + y.Safest + " has clearly the fewest two holders."
+	return "For unguarded work, two holders are clearly rarest with " + plural.List(y.Safest, "and") + "."
 }

@@ -99,11 +99,9 @@ func (a Assumption) scaled(by float64, isLength bool) Assumption {
 	return a
 }
 
-// safest returns the lock whose interval lies below that of each lock with another number of machines. Locks with as
-// many machines differ only in their settings, and the one with the fewest minutes stands for them.
-func (y *Year) safest() string {
+// safest returns each lock whose interval lies below those of all locks with another number of machines, and above none.
+func (y *Year) safest() (names []string) {
 	all := slices.DeleteFunc(y.Candidates(), func(c Column) bool { return c.TwoHolders == nil })
-	var best Column
 	for _, col := range all {
 		hasRival := slices.ContainsFunc(all, func(other Column) bool { return other.TwoHolders.Low > col.TwoHolders.High })
 		isInDoubt := slices.ContainsFunc(all, func(other Column) bool {
@@ -112,9 +110,9 @@ func (y *Year) safest() string {
 			}
 			return other.TwoHolders.Low <= col.TwoHolders.High
 		})
-		if hasRival && !isInDoubt && (best.Name == "" || col.Without.Mean < best.Without.Mean) {
-			best = col
+		if hasRival && !isInDoubt {
+			names = append(names, col.Name)
 		}
 	}
-	return best.Name
+	return names
 }

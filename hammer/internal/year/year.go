@@ -29,8 +29,8 @@ type Year struct {
 	// Take names the lock to take, or is "". Nearest is the smallest change of one assumption that changes that.
 	Take    string  `json:"take,omitempty"`
 	Nearest *Change `json:"nearest,omitempty"`
-	// Safest names the lock that has clearly the fewest faults with two holders, or is "".
-	Safest string `json:"fewest_two_holders,omitempty"`
+	// Safest names the locks that have clearly the fewest faults with two holders.
+	Safest []string `json:"fewest_two_holders,omitempty"`
 }
 
 // Column is the year of one lock.

@@ -81,18 +81,23 @@ func TestDecide(t *testing.T) {
 		length             time.Duration
 		rate               float64
 	}{
-		"the fewest machines":  {40 * time.Minute, func(*Year) {}, "one", "three", "three", 20 * time.Minute, 2},
-		"a shorter repair":     {10 * time.Minute, func(*Year) {}, "three", "one", "three", 5 * time.Minute, 2},
-		"none fits":            {30 * time.Second, func(*Year) {}, "", "three", "three", 10 * time.Minute, 1},
-		"a lock with a bug":    {time.Hour, func(y *Year) { y.Columns[1].IsSuspect = true }, "three", "", "", 10 * time.Minute, 120},
-		"one without a year":   {time.Hour, func(y *Year) { y.Columns[1].Unmeasured = "no" }, "three", "", "", 10 * time.Minute, 120},
+		"the fewest machines": {40 * time.Minute, func(*Year) {}, "one", "three", "three", 20 * time.Minute, 2},
+		"a shorter repair":    {10 * time.Minute, func(*Year) {}, "three", "one", "three", 5 * time.Minute, 2},
+		"none fits":           {30 * time.Second, func(*Year) {}, "", "three", "three", 10 * time.Minute, 1},
+		"a lock with a bug":   {time.Hour, func(y *Year) { y.Columns[1].IsSuspect = true }, "three", "", "", 10 * time.Minute, 120},
+		"one without a year":  {time.Hour, func(y *Year) { y.Columns[1].Unmeasured = "no" }, "three", "", "", 10 * time.Minute, 120},
+		"a tie": {40 * time.Minute, func(y *Year) {
+			twin := y.Columns[0]
+			twin.Name = "twin"
+			y.Columns = append(y.Columns, twin)
+		}, "one", "three", "three twin", 20 * time.Minute, 2},
 		"intervals that touch": {40 * time.Minute, func(y *Year) { y.Columns[0].Costs[0].TwoHolders.High = 0.3 }, "one", "three", "", 20 * time.Minute, 2},
 	} {
 		y := twoLocks(x.budget)
 		x.change(y)
 		y.Decide()
 		isNear := func(a, b float64) bool { return math.Abs(a/b-1) < 0.02 }
-		if c := y.Nearest; y.Take != x.take || y.Safest != x.safest || c.Take != x.then || !isNear(c.Rate, x.rate) || !isNear(c.Length.Seconds(), x.length.Seconds()) {
+		if c := y.Nearest; y.Take != x.take || strings.Join(y.Safest, " ") != x.safest || c.Take != x.then || !isNear(c.Rate, x.rate) || !isNear(c.Length.Seconds(), x.length.Seconds()) {
 			t.Errorf("%s: take %q, safest %q, nearest %+v", name, y.Take, y.Safest, *c)
 		}
 	}
