@@ -171,7 +171,8 @@ func (s *orderedSum) add(number int, jobs []*job) (kept []*job) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	c := s.call
-	for s.early[number] = jobs; s.early[c.played+1] != nil; delete(s.early, c.played) {
+	s.early[number] = jobs
+	for s.early[c.played+1] != nil {
 		c.played++
 		c.result.Rounds++
 		for _, j := range s.early[c.played] {
@@ -179,6 +180,7 @@ func (s *orderedSum) add(number int, jobs []*job) (kept []*job) {
 				kept = append(kept, j)
 			}
 		}
+		delete(s.early, c.played)
 	}
 	s.unsaved += len(kept)
 	s.meter.follow(c.result, "", nil, c.roundTime(), 1)

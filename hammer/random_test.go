@@ -18,6 +18,7 @@ import (
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/runner"
+	"lockchaos/scenario"
 )
 
 func randomOptions(length time.Duration, locks ...string) Options {
@@ -38,14 +39,12 @@ func checkEvidence(t *testing.T, c *Call, dir string) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			tries := map[int]bool{}
-			for _, event := range h.Events {
-				if event.Fault != nil && event.Fault.Try > 0 {
-					tries[event.Fault.Try] = true
-				}
+			s, err := scenario.Load(filepath.Join(dir, e.Run, results.ScenarioFile))
+			if err != nil {
+				t.Fatal(err)
 			}
-			if e.Fewest != nil && len(tries) != *e.Fewest {
-				t.Errorf("%s has %d faults, not %d", e.Run, len(tries), *e.Fewest)
+			if e.Fewest != nil && len(s.Faults) != *e.Fewest { // the history may end before the last of them
+				t.Errorf("%s has %d faults, not %d", e.Run, len(s.Faults), *e.Fewest)
 			}
 			found, err := Incidents(h)
 			if !slices.ContainsFunc(found, func(x results.Incident) bool { return x.Kind == e.Kind }) {
