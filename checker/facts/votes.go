@@ -223,7 +223,8 @@ func (r *Run) lastDuring(o *Op, list []*Tenure, fits func(*Tenure) bool) *Tenure
 
 // wonAt returns the position of the vote that completed the quorum of a grant, or 0 if it
 // never had enough votes. A vote that has ended may belong to an earlier try of the same acquire. So
-// it counts only if the grant never had a quorum without it.
+// it counts only if the grant never had a quorum without it. An acquire that loses its quorum and wins it
+// again has won at the later vote, because another host may have had the lock in between.
 func (r *Run) wonAt(g *Grant) int64 {
 	votes := make([]int64, len(g.Tenures))
 	for i, t := range g.Tenures {
@@ -233,6 +234,7 @@ func (r *Run) wonAt(g *Grant) int64 {
 		return 0
 	}
 	slices.Sort(votes)
+	var won int64
 	for _, at := range votes[r.Quorum()-1:] {
 		standing := 0
 		for _, t := range g.Tenures {
@@ -240,11 +242,12 @@ func (r *Run) wonAt(g *Grant) int64 {
 				standing++
 			}
 		}
-		if standing >= r.Quorum() {
-			return at
+		winsAgain := standing == r.Quorum() && at < g.Returned()
+		if standing >= r.Quorum() && (won == 0 || winsAgain) {
+			won = at
 		}
 	}
-	return votes[r.Quorum()-1]
+	return cmp.Or(won, votes[r.Quorum()-1])
 }
 
 // keepLastMaster sets Won in a group that fails over. Its nodes do not vote: the master that the acquire
