@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -42,6 +43,15 @@ func TestUnchangedNightsStayGreen(t *testing.T) {
 	for i := range int64(15) {
 		nights = append(nights, nightOf(t, *firstSeed+1000*i, "single", "sentinel", "redlock"))
 	}
+	// Such a night is red for a true reason: see "Sentinel's timers" in docs/limits.md.
+	nights = slices.DeleteFunc(nights, func(n night) bool {
+		return slices.ContainsFunc(n[1].Checks, func(c results.Check) bool {
+			return strings.Contains(c.Words, "The Sentinels disagree about the master")
+		})
+	})
+	if len(nights) < 13 {
+		t.Errorf("the Sentinels disagree in %d nights", 15-len(nights))
+	}
 	red := 0
 	for i, before := range nights {
 		for k, after := range nights {
@@ -52,7 +62,7 @@ func TestUnchangedNightsStayGreen(t *testing.T) {
 		}
 	}
 	if red > 1 {
-		t.Errorf("%d of 210 pairs are red", red)
+		t.Errorf("%d pairs are red", red)
 	}
 }
 

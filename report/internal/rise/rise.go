@@ -66,8 +66,11 @@ func Longer(before, after []time.Duration) bool {
 	return 2*p.After.N > p.After.Of && p.tails()[p.After.N] <= chance
 }
 
-// ClearlyAbove reports whether a time is a quarter and half a second longer than another.
-func ClearlyAbove(d, other time.Duration) bool { return d > other*5/4+time.Second/2 }
+// ClearlyAbove reports whether a time is a quarter and 0.5 to 1 s longer than another. A failover varies by a whole
+// second, because Sentinels ask once a second.
+func ClearlyAbove(d, other time.Duration) bool {
+	return d > other*5/4+min(max(other/2, time.Second/2), time.Second)
+}
 
 // Median returns the middle one of some times.
 func Median(times []time.Duration) time.Duration {
