@@ -96,6 +96,21 @@ func TestTheHeadingNamesADownAfterThatTheYearLacks(t *testing.T) {
 	}
 }
 
+func TestATieForTheFewestTwoHoldersNamesEachLock(t *testing.T) {
+	const plain, recipe = "Redlock (5)", "Redlock (5) with our recipe"
+	for says, safest := range map[string][]string{
+		"work, Redlock (5) has clearly":                 {plain, recipe},
+		"work, Redlock (5) with our recipe has clearly": {recipe},
+		"work, Sentinel and Redlock (5) have clearly":   {"Sentinel", plain},
+	} {
+		c := saved(t)
+		c.result.Year.Safest = safest
+		if text := inTerminal(t, c); !strings.Contains(text, says) {
+			t.Errorf("expected %q: %s", says, text)
+		}
+	}
+}
+
 func TestTheYearHasTheUsersTimeoutsOrStockOnes(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()

@@ -39,26 +39,26 @@ func heading(r *tally.Result) string {
 	if r.World == scenario.Remote && r.Staging == nil { // there, the runs may have followed each other
 		length += " for each lock and guard"
 	}
-	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s%s.", s.Workers, what, where, length, duration.Exact(s.TTL), otherDownAfter(r))
+	if other := otherDownAfters(r); other != nil { // the line has no room for the lock
+		return fmt.Sprintf("%d workers %s. %s, %s, lease %s, down-after %s.", s.Workers, what, where, length, duration.Exact(s.TTL), plural.List(other, "or"))
+	}
+	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, length, duration.Exact(s.TTL))
 }
 
-// otherDownAfter names the down-after of the table if that of the year differs. With the same lease in both, a reader
-// would take the two for equal.
-func otherDownAfter(r *tally.Result) string {
+// otherDownAfters returns those of the table that differ from the year's. With the same lease in both, a reader would
+// take them for equal.
+func otherDownAfters(r *tally.Result) (others []string) {
 	y := r.Year
 	if y == nil || y.DownAfter == 0 || y.TTL != r.Settings.TTL {
-		return ""
+		return nil
 	}
-	var others []string
 	for _, l := range r.Locks() {
-		if words := duration.Exact(l.DownAfter); l.DownAfter > 0 && l.DownAfter != y.DownAfter && !slices.Contains(others, words) {
+		differs := l.DownAfter > 0 && l.DownAfter != y.DownAfter
+		if words := duration.Exact(l.DownAfter); differs && !slices.Contains(others, words) {
 			others = append(others, words)
 		}
 	}
-	if others == nil {
-		return ""
-	}
-	return ", down-after " + plural.List(others, "or")
+	return others
 }
 
 func dataName(r *tally.Result) string {

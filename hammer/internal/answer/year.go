@@ -258,5 +258,15 @@ func (t table) forUnguardedWork() string {
 	if y == nil || y.Safest == nil {
 		return ""
 	}
-	return "For unguarded work, two holders are clearly rarest with " + plural.List(y.Safest, "and") + "."
+	names := slices.Clone(y.Safest)
+	for i, col := range y.Columns {
+		if col.IsRecipe && i > 0 && slices.Contains(names, y.Columns[i-1].Name) { // that name stands for both
+			names = slices.DeleteFunc(names, func(name string) bool { return name == col.Name })
+		}
+	}
+	verb := " has"
+	if len(names) > 1 {
+		verb = " have"
+	}
+	return "For unguarded work, " + plural.List(names, "and") + verb + " clearly the fewest two holders."
 }

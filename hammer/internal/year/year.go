@@ -30,7 +30,7 @@ type Year struct {
 	Take    string  `json:"take,omitempty"`
 	Nearest *Change `json:"nearest,omitempty"`
 	// Safest names the locks that have clearly the fewest faults with two holders.
-	Safest []string `json:"fewest_two_holders,omitempty"`
+	Safest []string `json:"safest,omitempty"`
 }
 
 // Column is the year of one lock.
