@@ -264,9 +264,5 @@ func (t table) forUnguardedWork() string {
 			names = slices.DeleteFunc(names, func(name string) bool { return name == col.Name })
 		}
 	}
-	verb := " has"
-	if len(names) > 1 {
-		verb = " have"
-	}
-	return "For unguarded work, " + plural.List(names, "and") + verb + " clearly the fewest two holders."
+	return "For unguarded work, " + plural.List(names, "and") + plural.Word(len(names), " has", " have") + " clearly the fewest two holders."
 }

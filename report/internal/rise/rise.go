@@ -69,7 +69,7 @@ func Longer(before, after []time.Duration) bool {
 // ClearlyAbove reports whether a time is a quarter and 0.5 to 1 s longer than another. A failover varies by a whole
 // second, because Sentinels ask once a second.
 func ClearlyAbove(d, other time.Duration) bool {
-	return d > other*5/4+min(max(other/2, time.Second/2), time.Second)
+	return d > other*5/4+min(max(other, time.Second/2), time.Second)
 }
 
 // Median returns the middle one of some times.
