@@ -15,7 +15,7 @@ import (
 func TestHammerOnLoopback(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
 	stack := load(t, []string{"compose.yaml", "testdata/test.yaml"},
-		"CHAOS_RESULTS="+t.TempDir(), "CHAOS_COMMAND=hammer", "CHAOS_RUN=--guard none")
+		"CHAOS_RESULTS="+t.TempDir(), "CHAOS_COMMAND=hammer", "CHAOS_RUN=--guard none --ttl 1s --down-after 1s") // with both, the table has outages
 	l := loopback{t, testtier.Program(t, ".."), map[string]string{"token": t.TempDir()}}
 	l.write(filepath.Join(l.sources["token"], "token"), "a-token-for-the-hammer-on-loopback")
 	runner := l.startAgents(stack)
