@@ -141,7 +141,7 @@ func (m *meter) progress() answer.Progress {
 	}
 	p.Left = m.estimate.left(now)
 	if p.Left > 0 {
-		m.share = max(m.share, 1-p.Left.Seconds()/(now.Sub(m.began)+p.Left).Seconds()) // a later end only holds the bar
+		m.share = max(m.share, 1-p.Left.Seconds()/(now.Sub(m.began)+p.Left).Seconds()) // the bar never goes back
 	}
 	p.Share = m.share
 	return p

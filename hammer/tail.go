@@ -27,7 +27,7 @@ type tail struct {
 	hasAnswer bool          // from the resource
 	isShared  bool          // the lock may have several holders
 	grant     int64         // the latest one
-	latest    time.Duration // the time of the latest line that counts, in the run
+	latest    time.Duration // the run's time at the last decoded line
 	// These describe the latest fault.
 	kind, noun string
 	try        int

@@ -103,10 +103,10 @@ func (c *Call) measureYear(ctx context.Context, batch runner.Batch, meter *meter
 		p.bubble = batch.Around
 	}
 	p.processors = min(batch.Jobs, runtime.GOMAXPROCS(0))
-	done := 0
+	machines, done := float64(c.yearMachines()), 0
 	measure := func(l *lock, text string) year.Column {
 		p.show = func(lock string, share float64) {
-			meter.followYear(lock, (float64(done)+share*float64(l.Machines))/float64(c.yearMachines()))
+			meter.followYear(lock, (float64(done)+share*float64(l.Machines))/machines)
 		}
 		col := c.yearOf(ctx, l, text)
 		done += l.Machines

@@ -112,7 +112,7 @@ type Check struct {
 // Cell is one cell of the table of a hammer. Tone is its class on a page.
 type Cell struct {
 	Lock, Row, Text, Tone string
-	// Name is that of the cell's rate or check, or "".
+	// Name is the name of the Rate or Check behind the cell, or "".
 	Name string
 }
 

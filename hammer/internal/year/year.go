@@ -176,7 +176,7 @@ func (y *Year) overlap(col Column, changed Assumption) float64 {
 	return mathext.RegIncBeta(atLeast, float64(col.Voters-bearable), min(1, away)) * Length.Minutes()
 }
 
-// without returns the minutes without work. One assumption may be changed.
+// without returns the minutes without work. changed replaces the assumption for its fault.
 func (y *Year) without(col Column, changed Assumption) Estimate {
 	seconds := 0.0
 	for _, c := range col.Costs {

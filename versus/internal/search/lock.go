@@ -104,8 +104,8 @@ func (l *lock) forOtherTimes() string {
 	return l.TextWith("restart_delay=" + column.AutoDelay)
 }
 
-// afterDownAfter returns the time from the end of the down-after until the new master gives the lock. If the lock may
-// need a replica, that replica must first get a full copy.
+// afterDownAfter returns the time from the end of the down-after until the new master gives the lock. With WAIT or
+// min-replicas-to-write, that includes a full sync of a replica. A library may send WAIT by itself.
 func (l *lock) afterDownAfter() time.Duration {
 	if l.External() || l.Column.Lock.Wait > 0 || l.Setup.MinReplicas > 0 {
 		return column.FailoverTime + l.Timers().SyncDelay
