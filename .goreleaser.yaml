@@ -13,7 +13,7 @@ builds:
     ldflags: -s -w -X main.release={{ .Version }} -X lockchaos/results.Commit={{ .ShortCommit }}
     mod_timestamp: "{{ .CommitTimestamp }}"
 
-snapshot: {version_template: 0.10.0} # as in cmd/chaos/main.go
+snapshot: {version_template: 0.11.0} # as in cmd/chaos/main.go
 
 archives:
   - wrap_in_directory: true

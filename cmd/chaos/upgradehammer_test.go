@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
+	"lockchaos/versus"
 	"lockchaos/versus/hammer"
 )
 
@@ -96,5 +97,42 @@ func TestReleasedRandomAndHardenedHammersReplay(t *testing.T) {
 		r.chaos(0, "", "hammer", "--on", "sim", "--faults", "random", "--guard", "none", "--for", "3m", "--work", "200ms", "--workers", "3",
 			"--locks", "single,sentinel,redlock,sentinel:hardened,redlock:hardened", "--results", "today")
 		r.chaos(0, "", "compare", "hammer-random/latest", "today/latest", "--fail-on", "new")
+	})
+}
+
+var withTheYear = []string{"hammers/622013f7.tar.gz"}
+
+func TestTheReleasedYearAndShardsOpen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withTheYear, nil, func(r released) {
+		r.chaos(0, "What does a year cost?", "report", "hammer/latest")
+		r.chaos(0, "merged from 2 of 2 shards", "merge", "hammer-shards")
+		opensAs[savedHammer](r, "year-nights/*/*/"+hammer.File)
+		opensAs[versus.Comparison](r, "year-nights/*/*/versus.json")
+		opensAs[versus.Comparison](r, "versus/*/versus.json")
+		for _, folder := range []string{"year-nights", "versus", "model-1"} {
+			r.printsEachFormat(folder)
+		}
+		if text := r.chaos(0, "", "report", "versus/latest"); bytes.Contains(text, []byte("missed some failures")) {
+			r.Errorf("the report doubts a table that searched as widely as today:\n%s", text)
+		}
+	})
+}
+
+func TestAnUpgradeTurnsNoNightRed(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withTheYear, nil, func(r released) {
+		for folder, file := range map[string]string{"year-nights": "year-night.yaml", "model-1": "model-1.yaml"} {
+			r.chaos(0, "", "run", file, "--on", "sim", "--results", "today")
+			r.chaos(0, "", "compare", folder+"/latest", "today/latest", "--fail-on", "new")
+		}
+	})
+}
+
+func TestAReleasedFailureFileWithCodeReplays(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	testtier.Needs(t, testtier.Redis, testtier.Python)
+	eachArchive(t, withTheYear, nil, func(r released) {
+		r.chaos(0, "the bug release-ignores-owner", "replay", "failures/code.zip", "--yes")
 	})
 }

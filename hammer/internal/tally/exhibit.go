@@ -57,7 +57,7 @@ func (r *Result) Open(dir, run string) *Record {
 	}
 	x := RunOf(h, s)
 	x.Dir = run
-	if r.Method == Method || !r.IsRandom() { // 0.9.0 judged a random round again
+	if r.Method > 3 || !r.IsRandom() { // 0.9.0 judged a random round again
 		x.Verdict = saved.Verdict
 	}
 	c, err := newAnalyser(x)

@@ -106,7 +106,7 @@ func hasHardenedTwin(t *result.Table, l *result.Lock) bool {
 // safetyAdvice compares the larger locks with the simplest, each at its best.
 func safetyAdvice(t *result.Table) point {
 	best := where(usable(t), func(l *result.Lock) bool { return !hasHardenedTwin(t, l) })
-	if len(best) < 2 || t.Method < result.Method { // an earlier "no" may be wrong
+	if len(best) < 2 || t.MissedFailures() {
 		return point{}
 	}
 	base := slices.MinFunc(best, func(a, b *result.Lock) int { return a.Size() - b.Size() })

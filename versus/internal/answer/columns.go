@@ -72,7 +72,7 @@ func ourSettings(t *result.Table) []string {
 // warnings returns the limits that even the short answer must name.
 func warnings(t *result.Table) []string {
 	all := sentences(t.WhySimulated)
-	if t.Method < result.Method {
+	if t.MissedFailures() {
 		all = append(all, "An earlier release made this table, and missed some failures. Repeat it before you rely on a \"no\".")
 	}
 	for _, l := range t.Locks {

@@ -19,8 +19,11 @@ import (
 const Suite = "versus"
 
 // Method rises with each release whose search finds failures that the last one missed. Up to 210ee345 it was 0, and
-// in 35e96a05 it was 1.
-const Method = 2
+// in 35e96a05 it was 1. Up to 622013f7 it was 2.
+const Method = 3
+
+// MissedFailures reports whether the release that made the table is known to have said "no" wrongly.
+func (t *Table) MissedFailures() bool { return t.Method < 2 }
 
 // Table has a cell for each row and each lock.
 type Table struct {
