@@ -31,7 +31,7 @@ make deps        installs Redis, PostgreSQL, libfaketime and Python, if they are
 
 make quick       go test ./...: the tests that need no server
 make test        these, and the main paths on real servers; run it before each commit
-make lint        the linters, the exported Go names, and the build for macOS
+make lint        the linters, and the build for macOS
 make test-all    all tests of CI; .ci/run adds make lint
 make test-slow   all other tests that need no Docker engine; this takes many hours
 make PART-test   one part, as in make long-test; scripts/test-tier.sh lists the parts

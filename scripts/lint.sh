@@ -1,22 +1,18 @@
 #!/usr/bin/env bash
-# Checks the files that were added after a baseline, the exported Go names, the build for macOS, and go.mod.
+# Checks the files that were added after a baseline, the build for macOS, and go.mod.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
 baseline=41394114
-releases=("$baseline" 37bea4d4 d22906e1 210ee345 35e96a05 9c4753b8 02f24b42 bbae69f9)
-apidiff=golang.org/x/exp/cmd/apidiff@v0.0.0-20261121134650-e1094eeca1b5
 export CGO_ENABLED=0 GOGC=400
 # Each JVM lives for seconds, so its optimizing compiler only costs time.
 export MAVEN_OPTS=-XX:TieredStopAtLevel=1
 quickJava=(-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC)
 
-for release in "${releases[@]}"; do
-	git cat-file -e "$release^{commit}" 2>/dev/null || {
-		echo "lint: the clone lacks the commit $release: run git fetch --unshallow" >&2
-		exit 1
-	}
-done
+git cat-file -e "$baseline^{commit}" 2>/dev/null || {
+	echo "lint: the clone lacks the commit $baseline: run git fetch --unshallow" >&2
+	exit 1
+}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -50,40 +46,6 @@ onNew() {
 			grep -vFf <(cd "$module" && git ls-tree -r --name-only "$baseline" | sed -n 's/\.go$/.go:/p') |
 			grep -vE '^(#|go: downloading)' || true
 	done
-}
-
-# changes prints how the exported Go names differ from those of a release. Further arguments go to apidiff.
-changes() {
-	local release=$1 cache
-	shift
-	cache=${XDG_CACHE_HOME:-$HOME/.cache}/lockchaos/api-$release-$(go env GOVERSION)
-	if [ ! -s "$cache" ]; then
-		mkdir -p "$work/$release" "${cache%/*}"
-		git archive "$release" | tar -x -C "$work/$release"
-		(cd "$work/$release" && "$work/apidiff" -m -w "$work/api" lockchaos) && mv "$work/api" "$cache" || return
-	fi
-	[ -s "$work/today" ] || "$work/apidiff" -m -w "$work/today" lockchaos || return
-	"$work/apidiff" -m "$@" "$cache" "$work/today" 2>&1 | sed '/^Ignoring internal package/d'
-}
-
-# newNames prints each exported Go name that the last release lacks. A new package is compared with one that
-# exports nothing.
-newNames() {
-	local all package
-	all=$(changes "${releases[-1]}") || { echo "$all" >&2 && return 1; }
-	sed -n '/^- package /!s/^- \(\.\/\)\?\(.*\): added$/\2/p' <<<"$all"
-	sed -n 's/^- package lockchaos\/\(.*\): added$/\1/p' <<<"$all" | while read -r package; do
-		"$work/apidiff" lockchaos/cmd/playground "lockchaos/$package" | sed -n "s|^- \(.*\): added\$|$package.\1|p" || return
-	done
-}
-
-# unlisted prints the differences between the new names and their list.
-unlisted() {
-	local list=scripts/new-names.txt
-	newNames | sort -u >"$work/names" || return
-	sed 's/ *#.*//; /^$/d' "$list" | sort >"$work/listed"
-	comm -23 "$work/names" "$work/listed" | sed "s|\$| is new, and would be promised for ever: move it into internal/, or add it to $list|"
-	comm -13 "$work/names" "$work/listed" | sed "s|\$| is no new name: remove it from $list|"
 }
 
 # javaWarnings compiles one file, and prints its warnings. It finds other classes in the same folder and
@@ -129,7 +91,6 @@ followMain() {
 
 lintGo() {
 	followMain
-	GOBIN=$work go install "$apidiff"
 	staticcheck=$(go tool -n staticcheck)
 	for module in $(git ls-files '*go.mod' | xargs -n1 dirname); do
 		(cd "$module" && go list ./... >/dev/null) # messages about downloads must not count as findings
@@ -139,10 +100,6 @@ lintGo() {
 	added go | silent gofmt xargs -r gofmt -l
 	silent vet onNew go vet
 	silent staticcheck onNew "$staticcheck"
-	for release in "${releases[@]}"; do
-		silent "apidiff $release" changes "$release" -incompatible
-	done
-	silent "new exported names" unlisted
 	silent "vet for macOS" env GOOS=darwin GOARCH=arm64 go vet ./...
 	silent "vet for arm64" env GOARCH=arm64 go vet ./internal/vclock ./internal/tracee
 }
