@@ -45,7 +45,6 @@ var exceptions = map[[2]string]string{
 	{"locktest", "explore"}:               "locktest.Explore is the search of explore in go test",
 	{"scenario", "odds/law"}:              "a scenario draws its times from the same distributions as odds",
 	{"versus/internal/search", "explore"}: "explore finds the fewest faults that break a lock",
-	{"versus/hammer", "hammer"}:           "it forwards the names that hammer had in a release",
 }
 
 func topOf(dir string) string { return strings.Split(dir, "/")[0] }

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/cmd/chaos/internal/exit"
-	_ "lockchaos/examples/ci"
 	"lockchaos/examples/hosts"
 	"lockchaos/internal/cijobs"
 	"lockchaos/internal/nearest"

@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"testing"
 
+	"lockchaos/hammer"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/versus"
-	"lockchaos/versus/hammer"
 )
 
 // withHammers also finds the archives that have only hammers.

@@ -1,13 +1,9 @@
 // Package ci embeds the jobs of this folder for chaos init.
 package ci
 
-import (
-	"embed"
+import "embed"
 
-	"lockchaos/internal/cijobs"
-)
-
+// Files has the jobs and their scripts.
+//
 //go:embed *.py *.sh *.yml
-var files embed.FS
-
-func init() { cijobs.Files = files }
+var Files embed.FS

@@ -3,13 +3,11 @@ package cijobs
 
 import (
 	"bytes"
-	"io/fs"
 	"maps"
 	"os"
-)
 
-// Files is set by the package examples/ci, because only a package in that folder can embed them.
-var Files fs.FS
+	"lockchaos/examples/ci"
+)
 
 // Places maps a CI service to its files, and each file to its place in the user's repository.
 var Places = map[string]map[string]string{
@@ -23,7 +21,7 @@ func Of(service string) (files map[string][]byte, err error) {
 	maps.Copy(places, Places[service])
 	files = map[string][]byte{}
 	for name, place := range places {
-		if files[place], err = fs.ReadFile(Files, name); err != nil {
+		if files[place], err = ci.Files.ReadFile(name); err != nil {
 			return nil, err
 		}
 		if exists("go.mod") && !exists("package.json") { // setup.sh needs npm for the latter

@@ -4,8 +4,6 @@
 // The playground reads no files, so the readers are not built for it. Their patterns would enlarge its download.
 package measured
 
-import promised "lockchaos/internal/measured"
-
 import "time"
 
 // Limits of one file, besides its size.
@@ -14,10 +12,4 @@ const (
 	MaxValues = 5_000_000
 	// Longest is the longest valid time. It is far longer than any lease.
 	Longest = 1000 * 24 * time.Hour
-)
-
-// Times is the content of a file, and Bucket a part of a histogram.
-type (
-	Times  = promised.Times
-	Bucket = promised.Bucket
 )

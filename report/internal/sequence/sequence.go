@@ -13,12 +13,8 @@ import (
 	"lockchaos/checker"
 	"lockchaos/history"
 	"lockchaos/internal/election"
-	promised "lockchaos/internal/sequence"
 	"lockchaos/report/clean"
 )
-
-// Step is one line of a trace.
-type Step = promised.Step
 
 // Of returns the steps of a history up to the end of a finding, or all steps if f is nil.
 func Of(h *history.History, f *checker.Finding) []Step { return Marked(h, f, 0) }

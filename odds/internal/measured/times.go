@@ -1,5 +1,3 @@
-// Package measured has the times of a file. The exported function law.Of takes them, so they must keep
-// this path. odds/internal/measured reads them.
 package measured
 
 // Times is the content of a file. All times are in seconds.

@@ -1,5 +1,3 @@
-// Package sequence has the step of a trace. Exported functions of report return and take it, so it must
-// keep this path. report/internal/sequence makes the steps.
 package sequence
 
 import "time"

@@ -1,1 +1,0 @@
-../../libraries/curator/bugs/old-session.scenario.yaml

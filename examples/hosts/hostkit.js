@@ -1,1 +1,0 @@
-hostkit.cjs

@@ -1,1 +1,0 @@
-../../libraries/leaderelection/bugs/late-release.scenario.yaml

@@ -1,1 +1,0 @@
-../../libraries/redis-py/bugs/reacquire.scenario.yaml
