@@ -123,9 +123,6 @@ func (t table) lockTries(l *tally.Lock) (all tally.Cell) {
 }
 
 func (t table) priceOf(tries tally.Cell) string {
-	if t.hasShortTimeouts() && tries.WorstWork() != tally.Stuck {
-		return ""
-	}
 	switch worst := tries.WorstWork(); worst {
 	case tally.Stuck, tally.Down, tally.Slow, tally.PartlyDown:
 		return fmt.Sprintf(", but the work %s after %s", t.whatTheWorkDid(tries), nouns(tries.WithWork(worst)))

@@ -35,17 +35,12 @@ type witness struct {
 // evidence has a section for each cell, in the order of the table. Without the runs, it has what the result itself keeps.
 func (t table) evidence(dir string) []document.Block {
 	lines := t.wholeLines()
-	t.hidesOutages = t.hasShortTimeouts()
-	shown := t.wholeLines()
 	sections := map[string]document.Details{}
 	var mu sync.Mutex
 	_ = concurrent.Each(t.locks, func(l *tally.Lock) error { // a missing run is no error
 		w, column := &witness{table: t, lock: l, dir: dir}, slices.Index(t.locks, l)
-		for i, x := range lines {
+		for _, x := range lines {
 			c := x.Cells[column]
-			if inTable := shown[i].Cells[column].Text; inTable != c.Text {
-				c.Text = inTable + "; the work: " + c.Text
-			}
 			section := document.Details{ID: t.idOf(column, c), Summary: fmt.Sprintf("%s, %s: %s", l.Name, x.Label, joined(c.Text, c.Count)), IsFolded: true, Blocks: w.blocksOf(c)}
 			mu.Lock()
 			if _, isKnown := sections[section.ID]; !isKnown {

@@ -29,16 +29,12 @@ func (t table) meanings() (all []string) {
 	if t.r.Staging != nil {
 		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the workers did not resume."
 	}
-	held := "held: only one worker had the lock, and the work went on."
-	if t.hasShortTimeouts() {
-		held = `held: only one worker had the lock. The table "Longest outage" says whether the work went on.`
-	}
 	for _, m := range []struct {
 		outcome tally.Outcome
 		words   string
 	}{
 		{tally.Broke, "broke: two workers had the lock."},
-		{tally.Held, held},
+		{tally.Held, "held: only one worker had the lock, and the work went on."},
 		{tally.Back, "back in: the work stopped, and each worker had service again within that time."},
 		{tally.PartlyDown, "N of M down: that many workers had no service until we repaired the fault."},
 		{tally.Slow, "N× slower: each job took that much longer until we repaired the fault."},
@@ -70,10 +66,10 @@ func (t table) shortLegend() (words string) {
 		return randomLegend
 	}
 	if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Tries().With(tally.Broke)) > 0 }) {
-		words = "broke: two workers had the lock."
+		words = "broke: two holders."
 	}
-	if t.hasShortTimeouts() {
-		words = "broke: two holders. held: one, but the work may have stopped."
+	if t.r.Year != nil && t.r.Year.HasOtherTimeouts {
+		words = joined(words, "back in: with this test's short timeouts.")
 	}
 	if slices.ContainsFunc(t.locks, t.needsLongerLease) {
 		words = joined(words, t.notAtLease()+": only if the lease outlasts the down-after.")

@@ -56,26 +56,14 @@ const (
 type table struct {
 	r     *tally.Result
 	locks []*tally.Lock
-	// hidesOutages is set if the cells say only whether two workers had the lock.
-	hidesOutages bool
 	// running is nil unless the test still runs.
 	running *Progress
 }
 
 func tableOf(r *tally.Result) table { return table{r: r, locks: r.Locks()} }
 
-// hasShortTimeouts reports whether the outages of the cells follow from timeouts that nobody has in production.
-func (t table) hasShortTimeouts() bool { return t.r.Year != nil && t.r.Year.HasOtherTimeouts }
-
 // whatBreaks is the first part of the answer.
-func (t table) whatBreaks() document.Table {
-	corner := t.corner()
-	t.hidesOutages = t.hasShortTimeouts()
-	if t.hidesOutages {
-		corner = "Can two workers have the lock?"
-	}
-	return t.grid(corner, t.blocks()...)
-}
+func (t table) whatBreaks() document.Table { return t.grid(t.corner(), t.blocks()...) }
 
 func (t table) blocks() [][]line {
 	if t.r.IsRandom() {
@@ -184,18 +172,15 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 	tries := l.Cell(k).Deciding(worst)
 	c := t.outcomeCell(worst, tries.With(worst))
 	count := fmt.Sprintf("%d of %d", tries.With(worst).N(), tries.N())
-	isOutage := slices.Contains([]tally.Outcome{tally.Back, tally.PartlyDown, tally.Slow, tally.Down}, worst)
-	switch {
+	switch work := l.Cell(k).WorstWork(); {
+	case k == plan.LaggingCrash && t.needsLongerLease(l) && (work == tally.Down || work == tally.Stuck):
+		return t.outcomeCell(work, nil)
 	case k == plan.LaggingCrash && t.needsLongerLease(l):
 		return cell{Text: t.notAtLease()}
 	case worst == tally.Broke && t.hasLongerLease(k):
 		c.Text = "broke at " + duration.Exact(t.r.Settings.LaggingTTL)
 	case worst == tally.Broke:
 		c.Text += " " + count
-	case isOutage && t.hidesOutages && !k.Moves && l.Cell(k).LacksEvidence():
-		return untestedCell
-	case isOutage && t.hidesOutages && !k.Moves:
-		return t.outcomeCell(tally.Held, nil)
 	case worst != tally.Untested && tries.With(worst).N() < tries.N():
 		c.Count = "(" + count + ")"
 	}

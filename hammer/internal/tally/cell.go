@@ -103,14 +103,14 @@ func (c Cell) Longest() time.Duration { return c.Sum().Longest }
 // Worst returns the worst outcome. Without a try, it is Untested. So is a good outcome that lacks half of its evidence.
 func (c Cell) Worst() Outcome {
 	i := slices.IndexFunc(worstFirst, func(o Outcome) bool { return len(c.With(o)) > 0 })
-	if i < 0 || (worstFirst[i] == Back || worstFirst[i] == Held) && c.LacksEvidence() {
+	if i < 0 || (worstFirst[i] == Back || worstFirst[i] == Held) && c.lacksEvidence() {
 		return Untested
 	}
 	return worstFirst[i]
 }
 
-// LacksEvidence reports whether the tries of a server's fault have not looked both for a second holder and at the work.
-func (c Cell) LacksEvidence() bool {
+// lacksEvidence reports whether the tries of a server's fault have not looked both for a second holder and at the work.
+func (c Cell) lacksEvidence() bool {
 	stretched := c.Where(func(t Try) bool { return t.Hold == Stretched })
 	if len(stretched) == 0 {
 		return false
