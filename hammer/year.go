@@ -109,12 +109,13 @@ func (c *Call) measureYear(ctx context.Context, batch runner.Batch, meter *meter
 			meter.followYear(lock, (float64(done)+share*float64(l.Machines))/machines)
 		}
 		col := c.yearOf(ctx, l, text)
+		col.IsSuspect = c.result.IsInconclusive()
 		done += l.Machines
 		return col
 	}
 	for _, l := range c.locks {
 		col := measure(l, l.Text)
-		col.IsSuspect = !c.result.IsSound(c.result.Lock(col.Name))
+		col.IsSuspect = col.IsSuspect || !c.result.IsSound(c.result.Lock(col.Name))
 		p.Columns = append(p.Columns, col)
 		if l == c.withoutRecipe() {
 			col := measure(l, l.Text+":"+column.Hardened)

@@ -103,7 +103,7 @@ type decision struct {
 	onLock, onYear               string
 }
 
-// decision gives no advice after an unfinished test.
+// decision gives no advice after an unfinished or inconclusive test.
 func (t table) decision() (d decision) {
 	failures, accepted := problems(t.r)
 	for _, words := range failures {
@@ -115,6 +115,9 @@ func (t table) decision() (d decision) {
 		d.warnings = decided("An earlier release saved this test. It did not record whether the work went on, so it supports no advice. Repeat it.")
 	case t.r.Unfinished != "":
 		d.warnings = decided("The test did not finish (" + t.r.Unfinished + "), so it gives no advice.")
+	case t.r.IsInconclusive():
+		d.onLock = t.onLockAlone()
+		d.warnings = decided(t.onWrongGuards(), t.onNoFailover(), "The test is inconclusive, so it gives no advice.")
 	default:
 		d.onLock = joined(t.onLockAlone(), t.onGuards())
 		d.warnings = decided(t.onWrongGuards(), t.onNoFailover())

@@ -170,7 +170,7 @@ func (t table) yearChart() []document.Block {
 	chart := fmt.Sprintf(`<div class="year" style="--budget:%.1f%%"><div><small>minutes without work</small><span class="budget"><b>budget: %s min</b></span></div>`,
 		percent(y.Budget.Minutes()), rough(y.Budget.Minutes()))
 	for _, col := range y.Columns {
-		tone, minutes, verdict := yearVerdict(y, col)
+		tone, minutes, verdict := t.yearVerdict(col)
 		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track"><i style="width:%.1f%%"></i></span><span><b>%s</b> <small>%s</small></span></div>`,
 			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), percent(col.Without.Mean), minutes, verdict)
 	}
@@ -185,12 +185,13 @@ func (t table) yearChart() []document.Block {
 	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
 }
 
-func yearVerdict(y *year.Year, col year.Column) (tone document.Tone, minutes, verdict string) {
+func (t table) yearVerdict(col year.Column) (tone document.Tone, minutes, verdict string) {
+	y := t.r.Year
 	minutes = amount(col.Without) + " min"
 	switch {
 	case col.Unmeasured != "":
 		return unclear, "", notMeasured
-	case col.IsSuspect:
+	case col.IsSuspect || t.r.IsInconclusive():
 		return unclear, minutes, "left out"
 	case col.Name == y.Take:
 		return good, minutes, "✓ take this"

@@ -106,6 +106,9 @@ func (r *Result) Describe() *results.Result {
 	return d
 }
 
+// IsInconclusive reports whether a check has no answer. Such a test gives no advice, even if another check has failed.
+func (r *Result) IsInconclusive() bool { return r.Describe().Count(results.Unanswered) > 0 }
+
 // settings has all that may explain a change between two calls. The seed is left out, because each night has its own.
 func (r *Result) settings() (all []results.Check) {
 	add := func(flag string, value any) {

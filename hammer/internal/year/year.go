@@ -45,7 +45,7 @@ type Column struct {
 	IsRecipe bool `json:"recipe,omitempty"`
 	// IsReal is set if the costs come from the cells on real servers.
 	IsReal bool `json:"real,omitempty"`
-	// IsSuspect is set if the test has found a problem with the lock, so that it cannot be the choice.
+	// IsSuspect is set if the lock cannot be the choice: the test has found a problem with it, or is inconclusive.
 	IsSuspect bool `json:"suspect,omitempty"`
 	// Unmeasured says why the column has no costs. Command would measure them, or is "".
 	Unmeasured string `json:"unmeasured,omitempty"`
