@@ -1,4 +1,4 @@
-// Package duration has the formats in which lockchaos prints a length of time, and reads a rate.
+// Package duration has the formats in which lockchaos prints a length of time, and reads times and rates.
 package duration
 
 import (
@@ -50,7 +50,6 @@ func Rounded(d time.Duration) string {
 
 // Long is Rounded, but "90 min", "24 h" or "30 days" for a longer time.
 func Long(d time.Duration) string {
-	const day = 24 * time.Hour
 	switch {
 	case d > 2*day:
 		return in(day, d.Round(day)) + " days"

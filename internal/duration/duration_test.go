@@ -1,6 +1,7 @@
 package duration
 
 import (
+	"math"
 	"testing"
 	"time"
 )
@@ -17,6 +18,45 @@ func TestFormats(t *testing.T) {
 	} {
 		if got := [6]string{Millis(d), Precise(d), Seconds(d), Rough(d), Exact(d), Flag(d)}; got != want {
 			t.Errorf("%s: %q, expected %q", d, got, want)
+		}
+	}
+}
+
+func TestEachFormatIsReadBack(t *testing.T) {
+	for _, d := range []time.Duration{0, 250 * time.Millisecond, 90 * time.Second, 15 * time.Minute, 5 * time.Hour, 30 * day} {
+		for _, text := range []string{Millis(d), Precise(d), Long(d), Exact(d), Flag(d), d.String()} {
+			if got, err := Parse(text); err != nil || got != d {
+				t.Errorf("%q is read as %s (%v), expected %s", text, got, err, d)
+			}
+		}
+	}
+}
+
+func TestParse(t *testing.T) {
+	for text, want := range map[string]time.Duration{
+		"0": 0, "15min": 15 * time.Minute, " 15 Minutes ": 15 * time.Minute, "1d": day, "1,5h": 90 * time.Minute, "1 h 30 min": 90 * time.Minute,
+		"25µs": 25 * time.Microsecond, "2\u00a0s": 2 * time.Second,
+	} {
+		if got, err := Parse(text); err != nil || got != want {
+			t.Errorf("%q: %s (%v), expected %s", text, got, err, want)
+		}
+	}
+	for _, text := range []string{"", "15", "min", "-1s", "1M", "1,000s", "1.2.3s", "1h30", "1 5s", "999 years", "2/year"} {
+		if got, err := Parse(text); err == nil {
+			t.Errorf("%q is read as %s", text, got)
+		}
+	}
+}
+
+func TestParseRate(t *testing.T) {
+	for text, inAYear := range map[string]float64{"2/Year": 2, "1/month": 12, "0,5/y": 0.5, "1 / d": 365, "2 a year": 2, "1 per hour": 8760, "1e+03/day": 365000} {
+		if got, err := ParseRate(text); err != nil || math.Abs(got*year.Seconds()-inAYear) > 1e-6 {
+			t.Errorf("%q: %g a year (%v), expected %g", text, got*year.Seconds(), err, inAYear)
+		}
+	}
+	for _, text := range []string{"2/m", "2/M", "1,000/day", "0/s", "2/", "/s"} {
+		if got, err := ParseRate(text); err == nil {
+			t.Errorf("%q is read as %g", text, got)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/internal/duration"
 	"lockchaos/internal/input"
+	"lockchaos/internal/lazy"
 	"lockchaos/internal/nearest"
 )
 
@@ -120,7 +121,7 @@ func Assume(texts []string) (all []Assumption, jobs float64, err error) {
 		case name == jobsName && jobs != 0, i >= 0 && all[i].IsUsers:
 			err = fmt.Errorf("%s is given twice", name)
 		case name == jobsName:
-			jobs, err = duration.ParseRate(strings.TrimSpace(value))
+			jobs, err = duration.ParseRate(value)
 		case i < 0:
 			return nil, 0, input.BadValue("assume", "%q%s", name, nearest.Instead(name, append(names, jobsName)))
 		default:
@@ -133,40 +134,42 @@ func Assume(texts []string) (all []Assumption, jobs float64, err error) {
 	return all, jobs, nil
 }
 
+// valueOfList matches one value, which may have a decimal comma.
+var valueOfList = lazy.Compile(`\s*\d+,\d+[^,.\d][^,]*|[^,]+`)
+
 // read takes a rate, a length, or both.
 func (a *Assumption) read(text string) error {
 	a.IsUsers = true
+	wrong := errors.New("expected a rate, a length of at most 30 days, or both, as in deaths=2/year,15m. Each fault needs its own --assume")
+	parts := valueOfList.FindAllString(text, -1)
+	if strings.Join(parts, ",") != text || parts == nil {
+		return wrong
+	}
 	hasRate, hasLength := false, false
-	for part := range strings.SplitSeq(text, ",") {
+	for _, part := range parts {
 		part = strings.TrimSpace(part)
-		length, noLength := time.ParseDuration(part)
-		switch isRate := strings.Contains(part, "/") || part == "0"; {
-		case isRate && !hasRate:
-			rate, err := readRate(part)
+		length, noLength := duration.Parse(part)
+		switch whole, rest, hasComma := strings.Cut(part, ","); {
+		case part == "0" && !hasRate:
+			a.Rate, hasRate = 0, true
+		case duration.IsRate(part) && !hasRate:
+			rate, err := duration.ParseRateOrZero(part)
 			if err != nil {
 				return err
 			}
-			a.Rate, hasRate = rate, true
-		case !hasLength && noLength == nil && length >= 0 && length <= longestFault:
+			a.Rate, hasRate = rate*Length.Seconds(), true
+		case hasComma && len(parts) == 1:
+			return fmt.Errorf("the comma is ambiguous. For a length, write %[1]s=%[2]s.%[3]s. For a rate and a length, write %[1]s=%[2]s/year,%[3]s", a.Fault, whole, rest)
+		case !hasLength && noLength == nil && length <= longestFault:
 			a.Length, hasLength = length, true
 		default:
-			return errors.New("expected a rate, a length, or both, as in deaths=2/year,15m. A length has the unit s, m or h, and is at most 720h. Each fault needs its own --assume")
+			return wrong
 		}
 	}
 	if a.isTooMuch() {
 		return fmt.Errorf("faults that take over %g %% of the time overlap, so their costs do not add up: lower the rate or the length", 100*mostTrouble)
 	}
 	return nil
-}
-
-// readRate also takes zero, with or without a unit. It returns the number in a year.
-func readRate(text string) (float64, error) {
-	if number, unit, _ := strings.Cut(text, "/"); number == "0" {
-		_, err := duration.ParseRate("1/" + cmp.Or(unit, "year"))
-		return 0, err
-	}
-	rate, err := duration.ParseRate(text)
-	return rate * Length.Seconds(), err
 }
 
 func (a Assumption) isTooMuch() bool {
@@ -186,11 +189,11 @@ func ReadBudget(text string) (time.Duration, error) {
 		text = fmt.Sprint(UsualBudget, "%")
 	}
 	number, isShare := strings.CutSuffix(strings.TrimSpace(text), "%")
-	share, noShare := strconv.ParseFloat(strings.TrimSpace(number), 64)
+	share, noShare := strconv.ParseFloat(strings.Replace(strings.TrimSpace(number), ",", ".", 1), 64)
 	if isShare && noShare == nil && share >= 50 && share <= 100 {
 		return time.Duration((100 - share) / 100 * float64(Length)).Round(time.Millisecond), nil
 	}
-	if d, err := time.ParseDuration(text); err == nil && d >= 0 && d <= Length/2 {
+	if d, err := duration.Parse(text); err == nil && d <= Length/2 {
 		return d, nil
 	}
 	return 0, input.BadValue("budget", "%q: expected 50%% to 100%%, as in 99.99%%, or the time without work in a year, as in 30m", text)

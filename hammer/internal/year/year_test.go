@@ -9,13 +9,17 @@ import (
 
 func TestAssume(t *testing.T) {
 	for text, want := range map[string]Assumption{
-		"deaths=1/year":        {Rate: 1, Length: 15 * time.Minute},
-		"deaths=1h":            {Rate: 2, Length: time.Hour},
-		" deaths = 1h, 3/year": {Rate: 3, Length: time.Hour},
-		"deaths=1/day,1s":      {Rate: 365, Length: time.Second},
-		"deaths=0":             {Length: 15 * time.Minute},
-		"deaths=0/year,0":      {},
-		"deaths=0s":            {Rate: 2},
+		"deaths=1/year":         {Rate: 1, Length: 15 * time.Minute},
+		"deaths=1h":             {Rate: 2, Length: time.Hour},
+		" deaths = 1h, 3/year":  {Rate: 3, Length: time.Hour},
+		"deaths=1/day,1s":       {Rate: 365, Length: time.Second},
+		"deaths=0":              {Length: 15 * time.Minute},
+		"deaths=0/year,0":       {},
+		"deaths=0s":             {Rate: 2},
+		"deaths=1/month,20 min": {Rate: 12, Length: 20 * time.Minute},
+		"deaths=0,5/Year,1,5d":  {Rate: 0.5, Length: 36 * time.Hour},
+		"deaths=0, 5h":          {Length: 5 * time.Hour},
+		"deaths=0,1.5h":         {Length: 90 * time.Minute},
 	} {
 		all, _, err := Assume([]string{text})
 		if err != nil || math.Abs(all[0].Rate-want.Rate) > 1e-9 || all[0].Length != want.Length || !all[0].IsUsers || all[1].IsUsers {
@@ -24,9 +28,10 @@ func TestAssume(t *testing.T) {
 	}
 	for text, says := range map[string]string{
 		"death=1h": "did you mean deaths", "deaths": "expected a rate, a length", "deaths=2": "expected a rate, a length",
-		"deaths=2/month": "the units are", "deaths=-1/year": "expected a rate like", "deaths=-1s": "expected a rate, a length",
+		"deaths=2/m": "the units are", "deaths=-1/year": "expected a rate like", "deaths=-1s": "expected a rate, a length",
 		"deaths=1h,2h": "expected a rate, a length", "deaths=NaN/year": "expected a rate like", "deaths=0/moon": "the units are",
 		"deaths=1/h": "overlap", "hangs=1s": "hangs is given twice", "jobs=0/s": "expected a rate like",
+		"deaths=0,5h": "write deaths=0.5h. For a rate and a length, write deaths=0/year,5h", "deaths=2,15m": "ambiguous", "deaths=1h,": "expected a rate, a length",
 	} {
 		if _, _, err := Assume([]string{"hangs=0", text}); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%q: %v, expected %q", text, err, says)
@@ -51,6 +56,7 @@ func TestReadBudget(t *testing.T) {
 	const refused = -1
 	for text, want := range map[string]time.Duration{
 		"": 3153600 * time.Millisecond, "99.9 %": 31536 * time.Second, "100%": 0, "30m": 30 * time.Minute,
+		"99,9%": 31536 * time.Second, "99,999 %": 315360 * time.Millisecond, "53 min": 53 * time.Minute, "1d": 24 * time.Hour,
 		"99.99": refused, "101%": refused, "0.01%": refused, "NaN%": refused, "-1m": refused,
 	} {
 		if got, err := ReadBudget(text); (err != nil) != (want == refused) || err == nil && got != want {
