@@ -46,8 +46,8 @@ func Merged(w io.Writer, m *results.Merged) error {
 
 func merged(b *strings.Builder, m *results.Merged) {
 	fmt.Fprintf(b, "merged from %d of %s: %s\n", len(m.From), count(m.Of, "shard"), strings.Join(m.From, ", "))
-	if len(m.Interrupted) > 0 {
-		fmt.Fprintf(b, "ignored, because they were interrupted and repeated: %s\n", strings.Join(m.Interrupted, ", "))
+	if len(m.Ignored) > 0 {
+		fmt.Fprintf(b, "ignored, because another copy of the shard counts: %s\n", strings.Join(m.Ignored, ", "))
 	}
 	if len(m.Commits) > 0 {
 		fmt.Fprintf(b, "from different commits: %s\n", strings.Join(m.Commits, ", "))

@@ -23,7 +23,7 @@ func mergedSweep() *runner.Sweep {
 			{Scenario: "redlock/hammer", System: "redlock", Guard: "none", Expect: scenario.Expect{Outcome: "any", Never: []string{"wedge"}}},
 			{Scenario: "redlock/hammer", System: "redlock", Guard: "version", Expect: scenario.Expect{Outcome: "safe"}},
 		},
-		Merged: &results.Merged{Of: 3, From: []string{"b0", "b1"}, Interrupted: []string{"b1old"}, Commits: []string{"abc", "abd+"},
+		Merged: &results.Merged{Of: 3, From: []string{"b0", "b1"}, Ignored: []string{"b1old"}, Commits: []string{"abc", "abd+"},
 			Missing: []string{"shard 2/3 is missing: 12 of 12 runs", "shard 1/3 in b1 was interrupted: 2 of 14 runs missing"}},
 	}
 	repeat := "./chaos run redlock/hammer --on sim --guard none --seed 4"

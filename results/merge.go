@@ -21,18 +21,24 @@ type shardRuns struct {
 	missing []Key
 }
 
-// RunsState returns the state of a shard, which it reads from the directories of its runs. For the
-// shard of a sweep, which has no such directories, use runner.SweepState.
-func RunsState(s FoundShard) (State, error) {
+// DescribeRuns describes a shard for OneCopy. It reads the directories of the runs, because a killed shard has no
+// summary. For the shard of a sweep, which has no such directories, use runner.DescribeSweep.
+func DescribeRuns(s FoundShard) (*Result, error) {
 	x, err := readShard(s)
 	if err != nil {
-		return State{}, err
+		return nil, err
 	}
-	st := State{Complete: len(x.missing) == 0}
-	for _, tries := range x.runs {
-		st.Unexpected = st.Unexpected || slices.ContainsFunc(tries, func(a *Assessment) bool { return !a.AsExpected })
+	r := &Result{Dir: s.Dir, Complete: len(x.missing) == 0}
+	for _, planned := range s.OwnRuns() {
+		for _, a := range x.runs[planned.Key] {
+			c := Check{Name: a.Key.String(), Status: Passed, Words: string(a.outcome())}
+			if !a.AsExpected {
+				c.Status = Failed
+			}
+			r.Checks = append(r.Checks, c)
+		}
 	}
-	return st, nil
+	return r, nil
 }
 
 // readShard reads the runs of a shard. It returns an error if the plan of the shard lacks one of them.
@@ -233,6 +239,28 @@ func canaryRank(a *Assessment) int {
 		return 1
 	}
 	return 0
+}
+
+// CheckHistories returns an error if a run below dir has lost a part of the history on which its verdict rests.
+func CheckHistories(dir string) error {
+	dirs, err := dirsWith(dir, VerdictFile)
+	for _, dir := range dirs {
+		run, err := OpenRun(dir)
+		if err != nil {
+			return err
+		}
+		if run.Manifest.Dropped || run.Error != "" || run.Verdict == nil || run.Verdict.Outcome == checker.Inconclusive {
+			continue
+		}
+		h, err := open(HistoryPath(dir))
+		if err != nil {
+			return err
+		}
+		if !h.Complete {
+			return &FileError{HistoryPath(dir), errors.New("the history is cut off: copy or run this shard again")}
+		}
+	}
+	return err
 }
 
 // CopyRun copies a run of the shard to the same path in another batch. The error is a *FileError or an error of the

@@ -67,7 +67,7 @@ func merge(t *testing.T, root string) (dir string, sum *Summary, err error) {
 	if err != nil {
 		return "", nil, err
 	}
-	set, err := Together(found, false, RunsState)
+	set, err := Together(found, false, DescribeRuns)
 	if err != nil {
 		return "", nil, err
 	}
@@ -110,12 +110,12 @@ func TestMerge(t *testing.T) {
 		return true
 	}
 	for name, c := range map[string]struct {
-		make        func(root string)
-		code        int
-		runs        string // scenarios, in order
-		missing     string // expected in the message about missing shards
-		doubt       string
-		interrupted int
+		make    func(root string)
+		code    int
+		runs    string // scenarios, in order
+		missing string // expected in the message about missing shards
+		doubt   string
+		ignored int
 	}{
 		"all": {func(r string) { shard(t, r, 2, nil); shard(t, r, 0, nil); shard(t, r, 1, nil) }, ExitExpected, "c s1 s2 s3 s4", "", "", 0},
 		"one is missing": {func(r string) { shard(t, r, 2, nil); shard(t, r, 0, nil) }, ExitInconclusive, "c s1 s3 s4",
@@ -128,6 +128,17 @@ func TestMerge(t *testing.T) {
 			"the canary c guard none must be broken, but it is safe", 0},
 		"a surprise, and one is missing": {func(r string) { shard(t, r, 1, surprised) }, ExitUnexpected, "c s2", "2 of 3 shards missing", "2 of 3 shards", 0},
 		"nothing was done":               {func(r string) { shard(t, r, 1, func(*Assessment) bool { return false }) }, ExitInconclusive, "", "3 of 3 shards missing", "", 0},
+		"one ran twice": {func(r string) {
+			for _, i := range []int{0, 1, 1, 2} {
+				shard(t, r, i, nil)
+			}
+		}, ExitExpected, "c s1 s2 s3 s4", "", "", 1},
+		"a surprise came again": {func(r string) {
+			shard(t, r, 0, func(a *Assessment) bool { return surprised(a) && broken("s4")(a) })
+			shard(t, r, 0, surprised)
+		}, ExitUnexpected, "c s1 s4", "2 of 3 shards missing", "2 of 3 shards", 1},
+		"broken off twice": {func(r string) { shard(t, r, 0, broken("s4")); shard(t, r, 0, broken("s4")) }, ExitInconclusive, "c s1",
+			"1 of 3 runs missing: s4 guard none", "3 of 3 shards", 1},
 		"one was done again": {func(r string) {
 			shard(t, r, 2, nil)
 			shard(t, r, 0, broken("s4"))
@@ -163,8 +174,8 @@ func TestMerge(t *testing.T) {
 			if says := strings.Join(sum.Doubts, "; "); !strings.Contains(says, c.doubt) || (says == "") != (c.doubt == "") {
 				t.Errorf("doubts: %q", says)
 			}
-			if len(sum.Merged.Interrupted) != c.interrupted {
-				t.Errorf("interrupted: %v", sum.Merged.Interrupted)
+			if len(sum.Merged.Ignored) != c.ignored {
+				t.Errorf("ignored: %v", sum.Merged.Ignored)
 			}
 			// The runs must stay untrusted after another SaveTrustByBatch, which does not see the missing runs.
 			if err := SaveTrustByBatch(sum.Runs); err != nil || c.missing != "" && c.runs != "" && sum.Runs[0].Trusted() {
@@ -202,7 +213,7 @@ func TestMergeRefuses(t *testing.T) {
 	}{
 		"no shard":  {func(r string) {}, "this directory has no shard (no shard.json)"},
 		"no plan":   {func(r string) { d := shard(t, r, 0, nil); alter(d, ShardFile, `"sim"`, `1`) }, "shard.json: json: cannot unmarshal number"},
-		"twice":     {func(r string) { shard(t, r, 0, nil); shard(t, r, 0, nil) }, "shard.json: shard 0/3 is also in "},
+		"twice":     {func(r string) { shard(t, r, 1, nil); shard(t, r, 1, unseen) }, "with other results"},
 		"a world":   {func(r string) { shard(t, r, 0, nil); d := shard(t, r, 1, nil); alter(d, ShardFile, `"sim"`, `"local"`) }, "world is "},
 		"a commit":  {func(r string) { shard(t, r, 0, nil); d := shard(t, r, 1, nil); alter(d, ShardFile, `"abc"`, `"abd"`) }, "--mixed-commits"},
 		"torn plan": {func(r string) { d := shard(t, r, 0, nil); cut(t, filepath.Join(d, ShardFile)) }, "shard.json: unexpected end"},
@@ -241,12 +252,7 @@ func TestMergeRefuses(t *testing.T) {
 		"a surprise in what was broken off": {func(r string) {
 			shard(t, r, 1, nil)
 			shard(t, r, 1, func(a *Assessment) bool { a.AsExpected = !a.Canary; return a.Canary })
-		}, "but this try has unexpected results"},
-		"broken off twice": {func(r string) {
-			half := func(a *Assessment) bool { return a.Canary }
-			shard(t, r, 1, half)
-			shard(t, r, 1, half)
-		}, "shard 1/3 is also in"},
+		}, "with other results"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			root := t.TempDir()

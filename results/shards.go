@@ -1,6 +1,7 @@
 package results
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -19,16 +20,16 @@ func (s FoundShard) file() string { return filepath.Join(s.Dir, ShardFile) }
 // Set holds the shards of one call of chaos run, sorted by index. It contains each shard only once.
 type Set struct {
 	Shards []FoundShard
-	// Interrupted lists interrupted copies of shards that were run again.
-	Interrupted []FoundShard
+	// Ignored has the further copies of shards that ran more than once.
+	Ignored []FoundShard
 }
 
 // Merged describes the shards of a merged result.
 type Merged struct {
 	Of   int      `json:"of"`
 	From []string `json:"from"` // the names of the shards' directories
-	// Interrupted lists the directories of interrupted shards that were run again.
-	Interrupted []string `json:"aside,omitempty"`
+	// Ignored lists the directories of the further copies of shards that ran more than once.
+	Ignored []string `json:"aside,omitempty"`
 	// Missing describes the planned runs that do not exist.
 	Missing []string `json:"missing,omitempty"`
 	// Commits lists the commits of the programs that ran the shards, if they differ.
@@ -67,18 +68,10 @@ func FindShards(paths []string) ([]FoundShard, error) {
 	return all, nil
 }
 
-// State is the progress of a shard.
-type State struct {
-	Complete bool
-	// Unexpected is set if at least one run is not as expected.
-	Unexpected bool
-}
-
 // Together returns the set of the found shards. They must belong to the same call, so their world,
-// suite, seeds, scenarios and commit must be equal. A shard may exist twice if one copy is complete
-// and the other was interrupted without unexpected results. The set then uses the complete one. The
+// suite, seeds, scenarios and commit must be equal. describe reads a shard for OneCopy. The
 // error is a *FileError.
-func Together(found []FoundShard, mixedCommits bool, state func(FoundShard) (State, error)) (*Set, error) {
+func Together(found []FoundShard, mixedCommits bool, describe func(FoundShard) (*Result, error)) (*Set, error) {
 	first := found[0]
 	set := &Set{}
 	tries := map[int][]FoundShard{}
@@ -96,44 +89,43 @@ func Together(found []FoundShard, mixedCommits bool, state func(FoundShard) (Sta
 		if len(tries[i]) == 0 {
 			continue
 		}
-		one, interrupted, err := choose(tries[i], state)
+		one, err := OneCopy(tries[i], describe)
 		if err != nil {
 			return nil, err
 		}
-		set.Shards, set.Interrupted = append(set.Shards, one), append(set.Interrupted, interrupted...)
+		set.Shards = append(set.Shards, one)
+		set.Ignored = append(set.Ignored, slices.DeleteFunc(tries[i], func(s FoundShard) bool { return s == one })...)
 	}
 	return set, nil
 }
 
-// choose returns the copy of a shard to use, and the interrupted copies. If there are several copies,
-// exactly one of them must be complete.
-func choose(tries []FoundShard, state func(FoundShard) (State, error)) (one FoundShard, interrupted []FoundShard, err error) {
-	if len(tries) == 1 {
-		return tries[0], nil, nil
+// OneCopy returns the copy that counts of a shard that may have run more than once. Complete copies must have equal
+// results, as simulated ones do. An unfinished copy is ignored, unless it has a failure that the merge would lose.
+// describe gives the folder of a copy, its checks, and whether it is complete. The error is a *FileError.
+func OneCopy[T any](copies []T, describe func(T) (*Result, error)) (one T, err error) {
+	if len(copies) == 1 {
+		return copies[0], nil
 	}
-	var complete []FoundShard
-	for _, s := range tries {
-		st, err := state(s)
-		switch {
-		case err != nil:
-			return one, nil, err
-		case st.Complete:
-			complete = append(complete, s)
-		case st.Unexpected:
-			return one, nil, &FileError{s.file(), fmt.Errorf("shard %s was interrupted here and repeated in %s, but this try has unexpected results: merge only one of the two", s.Shard, otherTry(tries, s).Dir)}
-		default:
-			interrupted = append(interrupted, s)
+	all := make([]*Result, len(copies))
+	for i, c := range copies {
+		if all[i], err = describe(c); err != nil {
+			return one, err
 		}
 	}
-	if len(complete) != 1 {
-		s := tries[1]
-		return one, nil, &FileError{s.file(), fmt.Errorf("shard %s is also in %s: merge only one of the two", s.Shard, tries[0].Dir)}
+	best := slices.MaxFunc(all, func(a, b *Result) int { return cmp.Or(a.Count(Failed)-b.Count(Failed), len(a.Checks)-len(b.Checks)) })
+	if i := slices.IndexFunc(all, func(r *Result) bool { return r.Complete }); i >= 0 {
+		best = all[i]
 	}
-	return complete[0], interrupted, nil
-}
-
-func otherTry(tries []FoundShard, s FoundShard) FoundShard {
-	return tries[slices.IndexFunc(tries, func(t FoundShard) bool { return t.Dir != s.Dir })]
+	isLost := func(c Check) bool {
+		return c.Status == Failed && !slices.ContainsFunc(best.Checks, func(kept Check) bool { return kept.Name == c.Name && kept.Status == Failed })
+	}
+	for _, r := range all {
+		differs := r.Complete && !(slices.Equal(r.Checks, best.Checks) && slices.Equal(r.Rates, best.Rates))
+		if differs || slices.ContainsFunc(r.Checks, isLost) {
+			return one, &FileError{r.Dir, fmt.Errorf("this shard also ran in %s, with other results: merge only one of the two", best.Dir)}
+		}
+	}
+	return copies[slices.Index(all, best)], nil
 }
 
 // Merged describes the set. missing describes its missing runs.
@@ -145,8 +137,8 @@ func (s *Set) Merged(missing []string) *Merged {
 			m.Commits = append(m.Commits, b)
 		}
 	}
-	for _, one := range s.Interrupted {
-		m.Interrupted = append(m.Interrupted, filepath.Base(one.Dir))
+	for _, one := range s.Ignored {
+		m.Ignored = append(m.Ignored, filepath.Base(one.Dir))
 	}
 	if len(m.Commits) == 1 {
 		m.Commits = nil

@@ -56,13 +56,15 @@ func planScenarios(list []*scenario.Scenario, world string) []results.PlanScenar
 	return all
 }
 
-// SweepState returns whether the shard of a sweep is complete, and whether it has unexpected results.
-func SweepState(f results.FoundShard) (results.State, error) {
+// DescribeSweep describes the shard of a sweep for results.OneCopy.
+func DescribeSweep(f results.FoundShard) (*results.Result, error) {
 	s, err := openShard(f)
 	if err != nil || s == nil {
-		return results.State{}, err
+		return &results.Result{Dir: f.Dir}, err
 	}
-	return results.State{Complete: s.Done == s.Planned, Unexpected: s.ExitCode == results.ExitUnexpected}, nil
+	r := s.Describe()
+	r.Dir = f.Dir
+	return r, nil
 }
 
 // openShard reads the sweep of a shard. It returns nil if the shard ended before it saved anything,

@@ -108,7 +108,7 @@ func setOf(t *testing.T, root string) *results.Set {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set, err := results.Together(found, false, SweepState)
+	set, err := results.Together(found, false, DescribeSweep)
 	if err != nil {
 		t.Fatal(err)
 	}

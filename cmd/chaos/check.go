@@ -17,7 +17,9 @@ import (
 	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/history"
 	"lockchaos/report"
+	"lockchaos/report/clean"
 	"lockchaos/results"
+	"lockchaos/results/kinds"
 	"lockchaos/scenario"
 )
 
@@ -55,14 +57,25 @@ func checkCommand() *cobra.Command {
 			if kept := slices.DeleteFunc(slices.Clone(all), func(a *results.Assessment) bool { return !a.Kept }); len(kept) > 0 {
 				fmt.Fprintf(cmd.OutOrStdout(), "\nNot judged again: %d of %d runs. Their histories (version 1) have no record of the servers.\nThey keep their saved verdicts, and their files are unchanged.\n", len(kept), len(all))
 			}
+			code := exit.Code(outcome(all))
+			for _, r := range unfinished(args...) {
+				fmt.Fprintf(clean.NewScreen(cmd.OutOrStdout()), "\n%s is unfinished, so it cannot pass: %s\n", r.Dir, r.Gap)
+				code = results.Worse(code, results.ExitInconclusive)
+			}
 			if errs != nil {
 				return errs
 			}
-			return outcome(all)
+			return exit.Quietly(code)
 		},
 	}
 	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "print the table of all verdicts, and what happened in each broken run")
 	return cmd
+}
+
+// unfinished returns the incomplete results at or below the paths. Their saved runs may all be as expected.
+func unfinished(paths ...string) []*results.Result {
+	found, _, _ := kinds.Find(paths...) // check reports a path that cannot be read
+	return slices.DeleteFunc(found, func(r *results.Result) bool { return r.Complete })
 }
 
 // showVerdict prints the results of the judged runs.
@@ -100,7 +113,7 @@ func check(ctx context.Context, path string) ([]*results.Assessment, error) {
 		path = filepath.Dir(path)
 	}
 	dirs, err := results.Runs(path)
-	if err != nil {
+	if err != nil && len(unfinished(path)) == 0 { // a call can be killed before its first run
 		return nil, exit.Usage(err)
 	}
 	var all []*results.Assessment

@@ -15,6 +15,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/stalltest"
 	"lockchaos/results"
+	"lockchaos/results/kinds"
 )
 
 // simulated runs a scenario in the simulation, and returns the run directory.
@@ -188,4 +189,19 @@ func TestCheckBareHistory(t *testing.T) {
 	}
 	command(t, "check", packed).expect(t, results.ExitInconclusive, "the history is cut off")
 	command(t, "check", half).expect(t, results.ExitInconclusive, "the history has no end")
+}
+
+// The runs that a killed call has saved may all be as expected. It may also have saved none.
+func TestCheckDoesNotPassAnUnfinishedResult(t *testing.T) {
+	t.Parallel()
+	dir := madeBy(t, 0, "hammer", "--on", "sim", "--locks", "single", "--guard", "none", "--faults", "none", "--for", "1s")
+	reads(t, 0, checkCommand(), dir)
+	for _, kind := range []results.Kind{results.KindHammer, results.KindVersus, results.KindExplore, results.KindRun, results.KindSweep, results.KindApp} {
+		for _, dir := range []string{dir, t.TempDir()} {
+			if err := kinds.Begin(&results.Result{Kind: kind, Dir: dir}); err != nil {
+				t.Fatal(err)
+			}
+			contains(t, string(kind), reads(t, results.ExitInconclusive, checkCommand(), dir), "is unfinished", "or was killed")
+		}
+	}
 }

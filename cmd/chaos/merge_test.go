@@ -276,7 +276,7 @@ func TestMergeWrongCalls(t *testing.T) {
 		"nothing":           {nil, []string{"needs"}},
 		"no directory":      {[]string{"/nonsense"}, []string{"/nonsense"}},
 		"no shard":          {[]string{first, t.TempDir()}, []string{"this directory has no shard (no shard.json)"}},
-		"duplicate":         {[]string{first, of(first, `"sim"`, `"sim"`)}, []string{"shard.json: shard 0/2 is also in " + first}},
+		"a cut history":     {[]string{withCutHistories(t, first), second}, []string{"the history is cut off"}},
 		"another count":     {[]string{first, again}, []string{again + "/shard.json: shard count is 1, but 2 in " + first}},
 		"another world":     {[]string{first, of(second, `"sim"`, `"local"`)}, []string{"shard.json: world is local, but sim in " + first}},
 		"another suite":     {[]string{first, of(second, `"world"`, `"suite": "x", "world"`)}, []string{"shard.json: suite is x, but none in "}},
@@ -295,7 +295,22 @@ func TestMergeWrongCalls(t *testing.T) {
 			}
 		})
 	}
+	command(t, "merge", first, second, of(first, `"sim"`, `"sim"`), "--results", t.TempDir()).expect(t, results.ExitExpected, "another copy of the shard counts: shard")
 	command(t, "merge", first, mixed, "--mixed-commits", "--results", t.TempDir()).expect(t, results.ExitExpected, "from different commits: unknown, 1234")
+}
+
+// withCutHistories returns a copy of a result that has only the first half of each history.
+func withCutHistories(t *testing.T, from string) string {
+	dir := filepath.Join(t.TempDir(), "cut")
+	if err := os.CopyFS(dir, os.DirFS(from)); err != nil {
+		t.Fatal(err)
+	}
+	runs, _ := results.Runs(dir)
+	for _, run := range runs {
+		text, _ := os.ReadFile(results.HistoryPath(run))
+		write(t, results.HistoryPath(run), string(text[:len(text)/2]))
+	}
+	return dir
 }
 
 func TestShardWrongCalls(t *testing.T) {

@@ -69,21 +69,26 @@ func (s *Shard) read() error {
 	return nil
 }
 
-// Merge joins the shards of one search. Of a shard that ran twice, it takes all faults, and the counts of
-// the copy that came further. The error is a *results.FileError.
+// Merge joins the shards of one search. The error is a *results.FileError.
 func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 	first := shards[0]
 	r := &Report{Subject: first.Subject, Depth: first.Depth, Only: first.Only, Accept: first.Accept, Baseline: first.Baseline, Machine: first.Machine, Started: time.Now(), Exhausted: true}
-	parts, depths := map[int]*Shard{}, 0
-	var cases []Case
+	copies := map[int][]*Shard{}
 	for _, s := range shards {
 		if what := s.differs(first, mixedCommits); what != "" {
 			return nil, &results.FileError{Path: s.file, Err: fmt.Errorf("%s differs from %s: these shards are not from the same search", what, first.file)}
 		}
-		if other := parts[s.Shard.Index]; other == nil || s.cameFurther(other) {
-			parts[s.Shard.Index] = s
+		copies[s.Shard.Index] = append(copies[s.Shard.Index], s)
+	}
+	var parts []*Shard
+	var cases []Case
+	depths := 0
+	for _, index := range slices.Sorted(maps.Keys(copies)) {
+		s, err := results.OneCopy(copies[index], (*Shard).describe)
+		if err != nil {
+			return nil, err
 		}
-		cases, depths = append(cases, s.Cases...), max(depths, len(s.Levels))
+		parts, cases, depths = append(parts, s), append(cases, s.Cases...), max(depths, len(s.Levels))
 	}
 	slices.SortStableFunc(cases, func(a, b Case) int { return cmp.Or(a.Harm.Rank()-b.Harm.Rank(), a.Depth()-b.Depth()) })
 	for _, c := range cases {
@@ -94,8 +99,8 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 	}
 	r.Levels = make([]results.Level, depths)
 	absent := slices.Repeat([]int{first.Shard.Of}, depths) // shards that did not reach each level
-	for _, index := range slices.Sorted(maps.Keys(parts)) {
-		r.join(parts[index], absent)
+	for _, s := range parts {
+		r.join(s, absent)
 	}
 	r.foldDistant()
 	r.foldSecondNames()
@@ -111,11 +116,10 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 	return r, nil
 }
 
-func (s *Shard) cameFurther(o *Shard) bool {
-	if (s.Stopped == "") != (o.Stopped == "") {
-		return s.Stopped == ""
-	}
-	return slices.CompareFunc(s.Levels, o.Levels, func(a, b results.Level) int { return a.Ran - b.Ran }) > 0
+func (s *Shard) describe() (*results.Result, error) {
+	r := s.Describe()
+	r.Dir = filepath.Dir(s.file)
+	return r, nil
 }
 
 func (s *Shard) differs(o *Shard, mixedCommits bool) string {

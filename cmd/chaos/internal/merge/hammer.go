@@ -56,10 +56,7 @@ func (f Options) joinHammer(ctx context.Context, p *results.Result, pieces []*re
 
 // addHammers saves the sum of the shards in dir.
 func (f Options) addHammers(ctx context.Context, dir string, shards []*results.Result) (*hammer.Call, *results.Merged, error) {
-	set, err := f.setOf(shards, func(s results.FoundShard) (results.State, error) {
-		r := kinds.Open(s.Dir)
-		return results.State{Complete: r.Complete, Unexpected: r.Status() == results.Failed}, nil
-	})
+	set, err := f.setOf(shards, func(s results.FoundShard) (*results.Result, error) { return kinds.Open(s.Dir), nil })
 	if err != nil {
 		return nil, nil, err
 	}

@@ -45,6 +45,13 @@ func (f Options) Run(ctx context.Context, paths []string, out io.Writer) error {
 			f.bubble = bubble
 			return exit.Finish(f.Run(ctx, paths, out))
 		})
+	}
+	for _, s := range shards {
+		if err := results.CheckHistories(s.Dir); err != nil {
+			return exit.Usage(err)
+		}
+	}
+	switch {
 	case len(shards) > 0 && shards[0].Parts != nil:
 		return f.night(ctx, shards, out)
 	case len(shards) > 0 && shards[0].Kind == results.KindHammer:
@@ -57,11 +64,11 @@ func (f Options) Run(ctx context.Context, paths []string, out io.Writer) error {
 		return mergeError(err)
 	}
 	sweep := found[0].Seeds != nil
-	state := results.RunsState
+	describe := results.DescribeRuns
 	if sweep {
-		state = runner.SweepState
+		describe = runner.DescribeSweep
 	}
-	set, err := results.Together(found, f.MixedCommits, state)
+	set, err := results.Together(found, f.MixedCommits, describe)
 	if err != nil {
 		return mergeError(err)
 	}

@@ -104,7 +104,7 @@ func (f Options) part(ctx context.Context, p *results.Result, pieces []*results.
 }
 
 // setOf returns the pieces that have saved their plan.
-func (f Options) setOf(pieces []*results.Result, state func(results.FoundShard) (results.State, error)) (*results.Set, error) {
+func (f Options) setOf(pieces []*results.Result, describe func(results.FoundShard) (*results.Result, error)) (*results.Set, error) {
 	var dirs []string
 	for _, piece := range pieces {
 		if _, err := results.OpenPlan(piece.Dir); !errors.Is(err, os.ErrNotExist) {
@@ -118,11 +118,11 @@ func (f Options) setOf(pieces []*results.Result, state func(results.FoundShard) 
 	if err != nil {
 		return nil, err
 	}
-	return results.Together(found, f.MixedCommits, state)
+	return results.Together(found, f.MixedCommits, describe)
 }
 
 func (f Options) joinRuns(p *results.Result, pieces []*results.Result) error {
-	set, err := f.setOf(pieces, results.RunsState)
+	set, err := f.setOf(pieces, results.DescribeRuns)
 	if err != nil {
 		return err
 	}
@@ -153,11 +153,14 @@ func endMerged(p *results.Result, runs []*results.Assessment) (err error) {
 	return errors.Join(err, unsaved)
 }
 
-// copyBest copies a part that only one shard runs. If this shard ran twice, it prefers a complete copy.
+// copyBest copies a part that only one shard runs. That shard may have run twice.
 func copyBest(p *results.Result, pieces []*results.Result) error {
 	if len(pieces) == 0 {
 		return errNoPiece
 	}
-	best := pieces[max(0, slices.IndexFunc(pieces, func(piece *results.Result) bool { return piece.Complete }))]
+	best, err := results.OneCopy(pieces, func(piece *results.Result) (*results.Result, error) { return piece, nil })
+	if err != nil {
+		return err
+	}
 	return cmp.Or(os.RemoveAll(p.Dir), os.CopyFS(p.Dir, os.DirFS(best.Dir)))
 }
