@@ -128,12 +128,16 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 // isUsers reports whether a lock is the user's own program, and no library of ours.
 func (l *lock) isUsers() bool { return l.External() && l.Lock.Title() == "" }
 
+// exploreCommand returns "" if explore cannot give the lock the servers that it needs.
 func exploreCommand(l *lock) string {
 	command := program.OutsideContainers() + " explore --lock " + program.Quote(program.Line(l.Command))
-	if l.target().HasVotes || l.System.Service == cluster.KindPostgres {
-		command += " --nodes " + string(l.Lock.Layout)
+	switch on := l.target(); {
+	case on.HasVotes && on.IsRedis, l.IsPostgres():
+		return command + " --nodes " + string(l.Lock.Layout)
+	case on.IsRedis && !on.HasPeers:
+		return command
 	}
-	return command
+	return ""
 }
 
 // votersOf returns the number of servers of a lock that needs a majority of them, or else 0.

@@ -58,7 +58,7 @@ func (t table) evidence(dir string) []document.Block {
 		}
 	}
 	for _, l := range t.locks {
-		all = append(all, (&witness{table: t, lock: l}).ofMistakes()...)
+		all = append(all, (&witness{table: t, lock: l, dir: dir}).ofMistakes()...)
 	}
 	return all
 }
@@ -67,18 +67,20 @@ func (t table) evidence(dir string) []document.Block {
 func (w *witness) ofMistakes() (all []document.Block) {
 	for _, m := range w.lock.Mistakes() {
 		saved := w.lock.Evidence(m.Name)
-		story := document.Paragraphs(document.Usual, cmp.Or(saved.Story, m.Words+"."), w.onReplay(cmp.Or(saved.File, saved.Run, m.Run)))
-		all = append(all, document.Details{Summary: w.lock.Name + ", the bug " + m.Name, IsFolded: true, Blocks: append(story, w.repeat(nil)...)})
+		story := document.Paragraphs(document.Usual, cmp.Or(saved.Story, m.Words+"."))
+		replay := w.replay(cmp.Or(saved.File, saved.Run, m.Run))
+		all = append(all, document.Details{Summary: w.lock.Name + ", the bug " + m.Name, IsFolded: true, Blocks: slices.Concat(story, replay, w.repeat(nil))})
 	}
 	return all
 }
 
-// onReplay takes a run or a failure file. It returns "" for one outside the folder of the result.
-func (w *witness) onReplay(run string) string {
-	if !filepath.IsLocal(run) {
-		return ""
+// replay returns the command for a run or a failure file. Like each other command of the page, it works in the folder
+// in which chaos was called. A path that leaves the result gets none.
+func (w *witness) replay(run string) []document.Block {
+	if w.dir == "" || !filepath.IsLocal(run) {
+		return nil
 	}
-	return fmt.Sprintf("In the folder of the result, %s replay %s repeats this very run.", w.program(), program.Quote(run))
+	return one(document.Code{Label: "replay this run", Text: w.program() + " replay " + program.Quote(filepath.Join(w.dir, run))})
 }
 
 func (w *witness) blocksOf(c cell) []document.Block {
@@ -182,21 +184,17 @@ func (w *witness) ofGuard(row *tally.Row) []document.Block {
 
 // told has the story of an exhibit, its picture, and its faults.
 func (w *witness) told(about string, e *tally.Exhibit) []document.Block {
-	run := "The saved runs lack this try, so the page has only what the result keeps of it."
-	if e.Run != "" {
-		run = w.onReplay(e.Run)
+	run := w.replay(e.Run)
+	if e.Story != "" && e.Run == "" {
+		run = aside("The saved runs lack this try, so the page has only what the result keeps of it.")
 	}
-	if e.Story == "" && e.Run == "" {
-		run = ""
-	}
-	return []document.Block{
+	return append([]document.Block{
 		document.Paragraph{Text: about, Style: document.Aside},
 		document.Paragraph{Text: e.Story},
 		timeline(w.r, e),
 		document.Paragraph{Text: onClash(e)},
 		document.List{Title: "How the fault was made and proved:", Items: document.Items(e.Faults...), Style: document.Aside},
-		document.Paragraph{Text: run, Style: document.Aside},
-	}
+	}, run...)
 }
 
 // onClash says what Porcupine has found for two holders, or returns "".
@@ -226,7 +224,8 @@ func (t table) program() string {
 	return name
 }
 
-var faultsFlag = lazy.Compile(` --faults ('[^']*'|\S+)`)
+// widerFlags matches the flags that one fault replaces. A fault of the holder has no year, and would refuse those of the year.
+var widerFlags = lazy.Compile(` --(faults|assume|budget) ('[^']*'|\S+)`)
 
 // repeat narrows the command to the lock, if that is a default one, and to a staged fault. k may be nil.
 func (w *witness) repeat(k *plan.Kind) []document.Block {
@@ -236,7 +235,7 @@ func (w *witness) repeat(k *plan.Kind) []document.Block {
 		command += " --locks " + program.Quote(w.lock.Series)
 	}
 	if k != nil && slices.Contains(w.r.Settings.Faults, k.Name) {
-		command = faultsFlag.ReplaceAllString(command, "") + " --faults " + k.Name
+		command = widerFlags.ReplaceAllString(command, "") + " --faults " + k.Name
 	}
 	return one(document.Code{Label: "repeat", Text: command})
 }

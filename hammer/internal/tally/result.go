@@ -148,7 +148,7 @@ type Setup struct {
 	// Key is set if we have learned the key of the lock. Unseen says why we could not, so that the lock got no fault.
 	Key    string   `json:"key,omitempty"`
 	Unseen *Problem `json:"unseen,omitempty"`
-	// Explore is the command that searches a user's own lock for bugs.
+	// Explore is the command that searches a user's own lock for bugs, if explore has its servers.
 	Explore string `json:"explore,omitempty"`
 	// AgainstSilence names the setting with which the client does not wait for a server that gives no answer.
 	AgainstSilence string `json:"against_silence,omitempty"`
