@@ -73,6 +73,8 @@ type Result struct {
 	Cells []Check `json:"-"`
 	// Locks has the locks of a hammer. The name of each check, rate and outage begins with one of them.
 	Locks []string `json:"-"`
+	// Faults has the kinds of fault that a hammer has planned.
+	Faults []string `json:"-"`
 	// Decision begins the answer of a hammer or a comparison, in whole sentences.
 	Decision string `json:"-"`
 	// Table has the cells of a hammer, and Program the commit of chaos that has run it.
@@ -284,6 +286,29 @@ func (r *Result) Series() Series {
 		s.Shard = *r.Shard
 	}
 	return s
+}
+
+// Baselines returns the tests for an earlier result to compare r with, the best first. compare and the trend both
+// take the newest result that passes the first test that any passes.
+func (r *Result) Baselines() []func(*Result) bool {
+	return []func(*Result) bool{
+		func(a *Result) bool { return a.Series() == r.Series() && a.Complete },
+		func(a *Result) bool { return a.Series() == r.Series() },
+		func(a *Result) bool { return r.Continues(a) && a.Complete },
+		r.Continues,
+		func(a *Result) bool { return a.Kind == r.Kind },
+	}
+}
+
+// Continues reports whether a hammer is an earlier one with other locks: they share a lock, or the only lock was replaced.
+func (r *Result) Continues(a *Result) bool {
+	withoutLocks := func(x *Result) Series {
+		s := x.Series()
+		s.Subject = strings.TrimPrefix(s.Subject, strings.Join(x.Locks, ", "))
+		return s
+	}
+	sharesALock := slices.ContainsFunc(r.Locks, func(l string) bool { return slices.Contains(a.Locks, l) })
+	return (sharesALock || len(r.Locks) == 1 && len(a.Locks) == 1) && withoutLocks(r) == withoutLocks(a)
 }
 
 var libraryVersion = regexp.MustCompile(`^([a-z0-9-]+)@[^:\s]+`)

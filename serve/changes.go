@@ -22,12 +22,14 @@ type change struct {
 	failures    []report.Failure
 }
 
-// baseline returns the first of some older batches that is complete, else the first, else nil.
-func baseline(older []*batch) *batch {
-	if len(older) == 0 {
-		return nil
+// baseline returns the batch that compare would take, or nil. older has the newest first.
+func baseline(b *batch, older []*batch) *batch {
+	for _, fits := range b.Result.Baselines() {
+		if i := slices.IndexFunc(older, func(a *batch) bool { return fits(a.Result) }); i >= 0 {
+			return older[i]
+		}
 	}
-	return older[max(0, slices.IndexFunc(older, func(b *batch) bool { return b.Result.Complete }))]
+	return nil
 }
 
 // changesOf returns the changes of a batch and of its parts. before may be nil.

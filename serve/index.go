@@ -3,7 +3,9 @@ package serve
 import (
 	"net/http"
 	"slices"
+	"strings"
 
+	"lockchaos/checker"
 	"lockchaos/results"
 )
 
@@ -29,7 +31,25 @@ func (f filter) matches(r run) bool {
 // matchesWhole selects a result that is more than its runs. Its suite has been checked.
 func (f filter) matchesWhole(b *batch) bool {
 	outcomeFits := f.Outcome == "" || f.Outcome == unexpected && b.Result.Status() != results.Passed
-	return !b.OnlyRuns() && f.Lock == "" && f.Fault == "" && outcomeFits
+	return !b.OnlyRuns() && f.Lock == "" && f.Fault == "" && outcomeFits || slices.ContainsFunc(b.hammeredLocks(), f.matches)
+}
+
+// hammeredLocks returns each lock of each hammer in a batch as one run, for the filters.
+func (b *batch) hammeredLocks() (all []run) {
+	for _, hammer := range b.Result.Leaves() {
+		for _, lock := range hammer.Locks {
+			r := run{System: lock, Faults: hammer.Faults, Mark: string(checker.Safe), Unexpected: hammer.Status() != results.Passed}
+			broke := func(x results.Rate) bool { return x.Broken > 0 && strings.HasPrefix(x.Name, lock+": ") }
+			switch {
+			case slices.ContainsFunc(hammer.Rates, broke), hammer.Status() == results.Failed:
+				r.Mark = string(checker.Violated)
+			case r.Unexpected:
+				r.Mark = string(checker.Inconclusive)
+			}
+			all = append(all, r)
+		}
+	}
+	return all
 }
 
 // unexpected is the filter value for all runs that are not as expected.
@@ -128,7 +148,7 @@ func (p *indexPage) addChoices(b *batch) {
 		}
 	}
 	add(&p.Names, b.Suite)
-	for _, r := range b.Runs {
+	for _, r := range slices.Concat(b.Runs, b.hammeredLocks()) {
 		add(&p.Locks, r.System)
 		for _, f := range r.Faults {
 			add(&p.Faults, f)

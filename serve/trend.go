@@ -149,6 +149,7 @@ func (s *server) trend(w http.ResponseWriter, r *http.Request) {
 	if chosen == (series{Kind: results.KindRun}) {
 		chosen = newest
 	}
+	chosen = homeOf(chosen, all)
 	p := s.newTrend(chosen, all[chosen], func(b *batch) string { return "/runs/" + b.Name + "/" + b.Page() })
 	p.All, p.Outside = inOrder(all), left
 	show(w, http.StatusOK, "trend.tmpl", p)
@@ -180,10 +181,9 @@ func TrendFrom(w io.Writer, root, base string) error {
 
 // suites returns the batches of each suite, the newest first, and the suite that ran last.
 func (s *server) suites() (by map[series][]*batch, newest series, left outside, err error) {
-	by = map[series][]*batch{}
 	root, err := s.open()
 	if isMissing(err) {
-		return by, newest, left, nil
+		return nil, newest, left, nil
 	}
 	if err != nil {
 		return nil, newest, left, err
@@ -193,6 +193,7 @@ func (s *server) suites() (by map[series][]*batch, newest series, left outside, 
 	if err != nil {
 		return nil, newest, left, err
 	}
+	var all []*batch
 	for _, name := range names[:min(len(names), maxSearched)] {
 		b := s.load(root, name)
 		if b.Suite == "" && b.World == "" && b.Result.Page == "" {
@@ -203,15 +204,45 @@ func (s *server) suites() (by map[series][]*batch, newest series, left outside, 
 			left.Partial++
 			continue
 		}
-		if len(by) == 0 {
-			newest = b.series
+		all = append(all, b)
+	}
+	slices.SortStableFunc(all, func(a, b *batch) int { return b.When.Compare(a.When) }) // names have only whole seconds
+	if all != nil {
+		newest = all[0].series
+	}
+	return bySeries(all), newest, left, nil
+}
+
+// bySeries groups batches, which have the newest first. A hammer with other locks joins the series that it continues.
+// Each series has the name of its newest batch.
+func bySeries(all []*batch) map[series][]*batch {
+	origin := map[series]series{}
+	for i, b := range slices.Backward(all) {
+		if _, isKnown := origin[b.series]; isKnown {
+			continue
 		}
-		by[b.series] = append(by[b.series], b)
+		origin[b.series] = b.series
+		if before := baseline(b, all[i+1:]); before != nil && b.Result.Continues(before.Result) {
+			origin[b.series] = origin[before.series]
+		}
 	}
-	for _, batches := range by { // names have only whole seconds
-		slices.SortStableFunc(batches, func(a, b *batch) int { return b.When.Compare(a.When) })
+	by, names := map[series][]*batch{}, map[series]series{}
+	for _, b := range all {
+		name := cmp.Or(names[origin[b.series]], b.series)
+		names[origin[b.series]] = name
+		by[name] = append(by[name], b)
 	}
-	return by, newest, left, nil
+	return by
+}
+
+// homeOf returns the name under which bySeries has the batches of a series.
+func homeOf(s series, by map[series][]*batch) series {
+	for name, batches := range by {
+		if slices.ContainsFunc(batches, func(b *batch) bool { return b.series == s }) {
+			return name
+		}
+	}
+	return s
 }
 
 func inOrder(by map[series][]*batch) []series {
@@ -223,7 +254,7 @@ func inOrder(by map[series][]*batch) []series {
 func (s *server) newTrend(k series, of []*batch, link func(*batch) string) *trendPage {
 	p := &trendPage{series: k, Title: "Trend", Left: max(0, len(of)-maxPoints)}
 	for age, b := range slices.Backward(of[:len(of)-p.Left]) {
-		p.Points = append(p.Points, point{b, count(b.Runs), link(b), s.changesOf(b, baseline(of[age+1:]))})
+		p.Points = append(p.Points, point{b, count(b.Runs), link(b), s.changesOf(b, baseline(b, of[age+1:]))})
 		p.HasRuns = p.HasRuns || len(b.Runs) > 0
 	}
 	p.Strips = strips(p.Points)

@@ -95,6 +95,7 @@ func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
 	r.Outages = data.Outages
 	r.Cells = data.Cells
 	r.Locks = data.Locks
+	r.Faults = data.Faults
 	r.Decision = data.Decision
 	r.Table = data.Table
 	r.Program = data.Program

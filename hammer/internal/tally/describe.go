@@ -82,6 +82,7 @@ func (r *Result) Describe() *results.Result {
 			d.EndsWith(results.ExitInconclusive)
 		}
 	}
+	d.Faults = r.Settings.Faults
 	d.Subject = strings.Join(d.Locks, ", ")
 	if r.IsRandom() {
 		d.Subject += " (random faults)"

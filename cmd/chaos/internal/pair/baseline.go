@@ -26,18 +26,13 @@ func SidesOf(first, second string) (old, now string, err error) {
 	return old, now, err
 }
 
-// baseline returns the best result in root to compare another one with. It prefers the same subject, and then a
-// complete result.
+// baseline returns the best result in root to compare another one with.
 func baseline(root, other string) (string, error) {
 	b, err := kinds.Gather(other)
 	if err != nil {
 		return "", err
 	}
-	for _, fits := range []func(*results.Result) bool{
-		func(a *results.Result) bool { return a.Series() == b.Series() && a.Complete },
-		func(a *results.Result) bool { return a.Series() == b.Series() },
-		func(a *results.Result) bool { return a.Kind == b.Kind },
-	} {
+	for _, fits := range b.Baselines() {
 		a, err := kinds.Newest(root, func(a *results.Result) bool { return fits(a) && !call.SameFolder(a.Dir, b.Dir) })
 		if err != nil {
 			return "", err
