@@ -58,9 +58,13 @@ func checkCommand() *cobra.Command {
 				fmt.Fprintf(cmd.OutOrStdout(), "\nNot judged again: %d of %d runs. Their histories (version 1) have no record of the servers.\nThey keep their saved verdicts, and their files are unchanged.\n", len(kept), len(all))
 			}
 			code := exit.Code(outcome(all))
-			for _, r := range unfinished(args...) {
-				fmt.Fprintf(clean.NewScreen(cmd.OutOrStdout()), "\n%s is unfinished, so it cannot pass: %s\n", r.Dir, r.Gap)
-				code = results.Worse(code, results.ExitInconclusive)
+			for _, r := range notPassed(args...) {
+				words, own := "did not pass: "+r.Answer, r.ExitCode
+				if !r.Complete {
+					words, own = "is unfinished: "+r.Gap, results.ExitInconclusive
+				}
+				fmt.Fprintf(clean.NewScreen(cmd.OutOrStdout()), "\n%s %s\n", r.Dir, words)
+				code = results.Worse(code, own)
 			}
 			if errs != nil {
 				return errs
@@ -72,10 +76,22 @@ func checkCommand() *cobra.Command {
 	return cmd
 }
 
-// unfinished returns the incomplete results at or below the paths. Their saved runs may all be as expected.
-func unfinished(paths ...string) []*results.Result {
+// notPassed returns the results at or below the paths that do not pass even if each saved run is as expected: the
+// unfinished ones, and the failed experiments, whose runs expect any outcome.
+func notPassed(paths ...string) (all []*results.Result) {
 	found, _, _ := kinds.Find(paths...) // check reports a path that cannot be read
-	return slices.DeleteFunc(found, func(r *results.Result) bool { return r.Complete })
+	for _, r := range found {
+		if !r.Complete {
+			all = append(all, r)
+			continue
+		}
+		for _, part := range r.Leaves() {
+			if kinds.Of(part.Kind).Whole && part.ExitCode != results.ExitExpected {
+				all = append(all, part)
+			}
+		}
+	}
+	return all
 }
 
 // showVerdict prints the results of the judged runs.
@@ -113,7 +129,7 @@ func check(ctx context.Context, path string) ([]*results.Assessment, error) {
 		path = filepath.Dir(path)
 	}
 	dirs, err := results.Runs(path)
-	if err != nil && len(unfinished(path)) == 0 { // a call can be killed before its first run
+	if err != nil && len(notPassed(path)) == 0 { // a call can be killed before its first run
 		return nil, exit.Usage(err)
 	}
 	var all []*results.Assessment

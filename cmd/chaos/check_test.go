@@ -205,3 +205,9 @@ func TestCheckDoesNotPassAnUnfinishedResult(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckDoesNotPassAHammerThatFoundABug(t *testing.T) {
+	t.Parallel()
+	dir := madeBy(t, 1, "hammer", "--on", "sim", "--locks", "single-bare-del", "--guard", "none", "--faults", "pause", "--for", "4s", "--work", "200ms")
+	contains(t, "check", reads(t, 1, checkCommand(), dir), "did not pass: Bug in single-bare-del: foreign-release")
+}
