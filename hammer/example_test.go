@@ -192,3 +192,21 @@ func TestADamagedFileIsRefused(t *testing.T) {
 		t.Errorf("a row without runs counts as %s", bare.Describe().Status())
 	}
 }
+
+// The example has short timeouts.
+func TestNoFormatHidesAnOutage(t *testing.T) {
+	c := saved(t)
+	for _, format := range []string{"terminal", "comment", "markdown", "html"} {
+		if text := plainWords(t, c, format); !regexp.MustCompile(`a server dies\W+(one Redis )?down`).MatchString(text) {
+			t.Errorf("in the %s, one dead Redis is not down:\n%.3000s", format, text)
+		}
+	}
+	for _, row := range c.result.Lock("Sentinel").Rows {
+		for i := range row.Tries {
+			row.Tries[i].Work = tally.Down
+		}
+	}
+	if text := plainWords(t, c, "terminal"); !strings.Contains(text, "replicas lag n/a down") {
+		t.Errorf("a longer lease hides an outage:\n%s", text)
+	}
+}

@@ -16,6 +16,7 @@ import (
 	"lockchaos/hammer/internal/plan"
 	"lockchaos/hammer/internal/tally"
 	"lockchaos/history"
+	"lockchaos/internal/column"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/workloads"
@@ -355,4 +356,19 @@ func disagreement(tries tally.Cell, recounted []recountedOutage, s tally.Setting
 		return fmt.Sprintf("only %d workers did no job in the second half of the fault", idle)
 	}
 	return ""
+}
+
+func TestExploreIsOfferedOnlyIfItHasTheServers(t *testing.T) {
+	const plain = "./chaos explore --lock ./my-lock"
+	for nodes, want := range map[string]string{
+		"1": plain, "managed": plain, "3": plain + " --nodes 3", "postgres": plain + " --nodes postgres", "sentinel": "", "cluster": "", "etcd": "",
+	} {
+		all, err := parseLocks([]string{"./my-lock:nodes=" + nodes}, column.Settings{TTL: 2 * time.Second, DownAfter: time.Second})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := exploreCommand(all[0]); got != want {
+			t.Errorf("--nodes %s: %q, expected %q", nodes, got, want)
+		}
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -115,7 +116,7 @@ func TestTheYearHasTheUsersTimeoutsOrStockOnes(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	for downAfter, says := range map[time.Duration][]string{
-		0:               {"lease 8 s, down-after 30 s", "a server dies held", "replicas lag not at 1 s"},
+		0:               {"lease 8 s, down-after 30 s", "a server dies back in", "replicas lag not at 1 s"},
 		5 * time.Second: {"lease 6 s, down-after 5 s", "a server dies back in", "replicas lag broke at 10 s"},
 	} {
 		o := withYear(t, options(0, "crash,lagging-crash", "sentinel"), only("deaths=1/year")...)
@@ -202,4 +203,21 @@ func restartsByOdds(t *testing.T, in odds.Input) (inAYear float64) {
 		t.Fatal(err)
 	}
 	return 365 * q.Study(func(odds.Odds) {}).Answer().Causes.Restarts
+}
+
+// The column of our recipe has no runs of its own, which could be inconclusive.
+func TestAnInconclusiveTestGivesNoAdvice(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	o := options(0, "crash", "redlock")
+	o.Work, o.Guards = "2s", []string{"none"}
+	o.Assume = []string{"crashes=0", "hangs=0", "cuts=0", "splits=0", "jumps=0", "upgrades=0"}
+	o.Bubble = func(run func()) { vtime.Bubble(t, run) }
+	c, _ := simulated(t, o, nil)
+	expect(t, c, results.ExitInconclusive, "with our recipe", "so it gives no advice")
+	for _, format := range []string{"json", "terminal", "markdown", "html"} {
+		if advice := regexp.MustCompile(`"take"|"nearest"|"safest"|Take |take this`).FindString(written(t, c, format, "")); advice != "" {
+			t.Errorf("the %s has %s", format, advice)
+		}
+	}
 }

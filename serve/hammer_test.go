@@ -3,9 +3,12 @@ package serve_test
 import (
 	"fmt"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -66,6 +69,40 @@ func TestTheTrendShowsEachLockOverTheNights(t *testing.T) {
 		if _, rest, found = strings.Cut(rest, words); !found {
 			t.Fatalf("the trend lacks %q at its place:\n%s", words, page.String())
 		}
+	}
+}
+
+func TestAHammerWithAnotherLockStaysInItsTrend(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	root, o := t.TempDir(), hammer.Defaults()
+	o.Faults, o.Guards, o.Work, o.For = []string{"pause"}, []string{"none"}, "200ms", 4*time.Second
+	for i, lock := range []string{"single", "single", "single-bare-del"} {
+		o.Locks = []string{lock}
+		saveHammer(t, filepath.Join(root, fmt.Sprint("night", i)), "", o)
+	}
+	found := func(path, pattern string) (all []string) {
+		w := httptest.NewRecorder()
+		serve.New(serve.Options{Root: root}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil))
+		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(w.Body.String(), -1) {
+			all = append(all, match[1])
+		}
+		return all
+	}
+	for _, path := range []string{"/trend", "/trend?kind=hammer&suite=single&world=sim"} {
+		if marks := found(path, `<a class="(passed|known|failed|incomplete)"`); fmt.Sprint(marks) != "[passed passed failed]" {
+			t.Errorf("%s has the nights %s", path, marks)
+		}
+	}
+	for filter, want := range map[string]string{
+		"lock=single": "[1 0]", "lock=single-bare-del": "[2]", "lock=redlock": "[]", "fault=pause": "[2 1 0]", "fault=crash": "[]",
+		"outcome=violated": "[2 1 0]", "outcome=safe": "[]", "fault=pause&outcome=unexpected": "[2]", "suite=single": "[1 0]",
+	} {
+		if nights := found("/?"+filter, `<h2><a href="/runs/night(\d)`); fmt.Sprint(nights) != want {
+			t.Errorf("%s finds the nights %s, expected %s", filter, nights, want)
+		}
+	}
+	if choices := found("/", `<option value="(single[^"]*|pause)"`); !slices.Contains(choices, "single-bare-del") || !slices.Contains(choices, "pause") {
+		t.Errorf("the filters offer %s", choices)
 	}
 }
 

@@ -41,11 +41,7 @@ func (t table) meanings() (all []string) {
 		{tally.Down, down},
 		{tally.Stuck, stuck},
 	} {
-		isShown := func(l *tally.Lock) bool {
-			isInCell := slices.ContainsFunc(append(t.r.Kinds(), tally.Failover), func(k *plan.Kind) bool { return l.Cell(k).Worst() == m.outcome })
-			return isInCell || m.outcome == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
-		}
-		if slices.ContainsFunc(t.locks, isShown) {
+		if t.shows(m.outcome) {
 			all = append(all, m.words)
 		}
 	}
@@ -53,6 +49,14 @@ func (t table) meanings() (all []string) {
 		all = append(all, "bare majority: the holder got the lock while we cut it off from a minority.")
 	}
 	return all
+}
+
+// shows reports whether a cell has an outcome.
+func (t table) shows(o tally.Outcome) bool {
+	return slices.ContainsFunc(t.locks, func(l *tally.Lock) bool {
+		isInCell := slices.ContainsFunc(append(t.r.Kinds(), tally.Failover), func(k *plan.Kind) bool { return l.Cell(k).Worst() == o })
+		return isInCell || o == tally.Stuck && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck)
+	})
 }
 
 // legend stands below the first table.
@@ -68,8 +72,8 @@ func (t table) shortLegend() (words string) {
 	if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return len(l.Tries().With(tally.Broke)) > 0 }) {
 		words = "broke: two holders."
 	}
-	if t.r.Year != nil && t.r.Year.HasOtherTimeouts {
-		words = joined(words, "back in: with this test's short timeouts.")
+	if t.r.Year != nil && t.r.Year.HasOtherTimeouts && t.shows(tally.Back) {
+		words = joined(words, "back in: only with short timeouts.")
 	}
 	if slices.ContainsFunc(t.locks, t.needsLongerLease) {
 		words = joined(words, t.notAtLease()+": only if the lease outlasts the down-after.")
