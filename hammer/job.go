@@ -26,6 +26,7 @@ type job struct {
 	scenario *scenario.Scenario
 	key      results.Key
 	run      *results.Assessment // nil if it was interrupted
+	staging  *Staging            // nil on servers of ours
 	cutShort bool                // the user has ended its workers
 	history  *history.History    // nil if it was not counted
 	counts   *tally.Counts       // nil if it does not count
@@ -41,7 +42,7 @@ func (c *Call) jobsOf(r round) (jobs []*job) {
 			continue
 		}
 		for _, row := range l.rows {
-			jobs = append(jobs, &job{lock: l, row: row, round: r})
+			jobs = append(jobs, &job{lock: l, row: row, round: r, staging: c.staging})
 		}
 	}
 	return jobs
@@ -77,7 +78,7 @@ func leftOver(ended []*job) (jobs []*job) {
 		}
 		rest := j.round.after(last.Number, shown)
 		if slices.ContainsFunc(rest.faults, func(f plan.Fault) bool { return f.Kind.AppliesTo(j.lock.target()) }) {
-			jobs = append(jobs, &job{lock: j.lock, row: j.row, round: rest})
+			jobs = append(jobs, &job{lock: j.lock, row: j.row, round: rest, staging: j.staging})
 		}
 	}
 	return jobs
@@ -155,5 +156,8 @@ func (j *job) toCount(h *history.History, v *checker.Verdict) tally.Run {
 	run := tally.RunOf(h, j.scenario)
 	run.Verdict, run.Dir = v, j.path()
 	run.Round, run.CutShort = j.key.Trial, j.cutShort
+	if s := j.staging; s != nil && s.NameMoved != nil {
+		run.NameMoved, run.Client = s.NameMoved() != nil, j.lock.Client
+	}
 	return run
 }

@@ -289,9 +289,6 @@ func (t table) stagingNotes() []string {
 	if locksOf(t.r, func(row *tally.Row) bool { return row.TwoHolders > 0 }) == nil {
 		all = append(all, "A failover gives two holders only if the work outlasts it, so use your own --ttl and --work.")
 	}
-	if t.r.Staging.NameMoved != nil {
-		all = append(all, "The workers connect through chaos, so they did not see the name move. A client that polls DNS, such as Redisson, may recover sooner without chaos.")
-	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.OurClient }); locks != nil {
 		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours, as with --locks redis-py@8.2.1.", plural.List(locks, "and")))
 	}

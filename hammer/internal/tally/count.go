@@ -27,6 +27,10 @@ type Run struct {
 	Round   int
 	// CutShort is set if the user has ended the run. It then promises no faults, and its lock is not stuck.
 	CutShort bool
+	// NameMoved is set if the name of the user's own Redis has begun to lead to other IP addresses. Client is the
+	// library that talks to it, if we know that.
+	NameMoved bool
+	Client    string
 
 	// The other fields come from the scenario, see RunOf.
 

@@ -153,7 +153,10 @@ func (c *analyser) judgeStaging(n *Counts) {
 // assignBlame blames the client only if the address serves a new connection, and our proxy has not interfered.
 func (c *analyser) assignBlame(n *Counts, last Stoppage) {
 	d := n.Journal
+	staysBehind := d.End == nil && n.Stranded != nil || d.End != nil && d.End.Cause == OldPrimary
 	switch cause := last.lastCause(); {
+	case staysBehind && c.NameMoved && mayPollDNS(cmp.Or(c.Client, d.Client)):
+		d.End = &Answer{Span{From: d.To}, Interfered, "name-hidden: the name of the server moved, which the client may notice without the proxy"}
 	case d.End != nil:
 	case d.Interferences != nil:
 		d.End = &d.Interferences[0]
@@ -170,6 +173,11 @@ func (c *analyser) assignBlame(n *Counts, last Stoppage) {
 	default:
 		n.Stranded, n.Stuck, n.Gap = nil, nil, nil
 	}
+}
+
+// mayPollDNS reports whether a client may follow a name that moves. An unknown client may.
+func mayPollDNS(client string) bool {
+	return client == "" || strings.Contains(strings.ToLower(client), "redisson")
 }
 
 // countFailover adds the one try of a run, if anything happened. An overlap before any failover makes the run inconclusive.
