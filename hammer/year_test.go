@@ -209,10 +209,8 @@ func restartsByOdds(t *testing.T, in odds.Input) (inAYear float64) {
 func TestAnInconclusiveTestGivesNoAdvice(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	o := options(0, "crash", "redlock")
+	o := withYear(t, options(0, "crash", "redlock"), only("deaths=1/year")...)
 	o.Work, o.Guards = "2s", []string{"none"}
-	o.Assume = []string{"crashes=0", "hangs=0", "cuts=0", "splits=0", "jumps=0", "upgrades=0"}
-	o.Bubble = func(run func()) { vtime.Bubble(t, run) }
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitInconclusive, "with our recipe", "so it gives no advice")
 	for _, format := range []string{"json", "terminal", "markdown", "html"} {

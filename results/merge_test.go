@@ -211,9 +211,12 @@ func TestMergeRefuses(t *testing.T) {
 		make func(root string)
 		says string
 	}{
-		"no shard":  {func(r string) {}, "this directory has no shard (no shard.json)"},
-		"no plan":   {func(r string) { d := shard(t, r, 0, nil); alter(d, ShardFile, `"sim"`, `1`) }, "shard.json: json: cannot unmarshal number"},
-		"twice":     {func(r string) { shard(t, r, 1, nil); shard(t, r, 1, unseen) }, "with other results"},
+		"no shard": {func(r string) {}, "this directory has no shard (no shard.json)"},
+		"no plan":  {func(r string) { d := shard(t, r, 0, nil); alter(d, ShardFile, `"sim"`, `1`) }, "shard.json: json: cannot unmarshal number"},
+		"twice": {func(r string) {
+			shard(t, r, 1, nil)
+			shard(t, r, 1, func(a *Assessment) bool { a.AsExpected = a.Canary; return true })
+		}, "with other results"},
 		"a world":   {func(r string) { shard(t, r, 0, nil); d := shard(t, r, 1, nil); alter(d, ShardFile, `"sim"`, `"local"`) }, "world is "},
 		"a commit":  {func(r string) { shard(t, r, 0, nil); d := shard(t, r, 1, nil); alter(d, ShardFile, `"abc"`, `"abd"`) }, "--mixed-commits"},
 		"torn plan": {func(r string) { d := shard(t, r, 0, nil); cut(t, filepath.Join(d, ShardFile)) }, "shard.json: unexpected end"},
