@@ -361,7 +361,7 @@ func disagreement(tries tally.Cell, recounted []recountedOutage, s tally.Setting
 func TestExploreIsOfferedOnlyIfItHasTheServers(t *testing.T) {
 	const plain = "./chaos explore --lock ./my-lock"
 	for nodes, want := range map[string]string{
-		"1": plain, "managed": plain, "3": plain + " --nodes 3", "postgres": plain + " --nodes postgres", "sentinel": "", "cluster": "", "etcd": "",
+		"1": plain, "managed": plain, "3": plain + " --nodes 3", "postgres": plain + " --nodes postgres", "sentinel": "", "cluster": "", "zookeeper": "",
 	} {
 		all, err := parseLocks([]string{"./my-lock:nodes=" + nodes}, column.Settings{TTL: 2 * time.Second, DownAfter: time.Second})
 		if err != nil {

@@ -134,9 +134,9 @@ func TestMerge(t *testing.T) {
 			}
 		}, ExitExpected, "c s1 s2 s3 s4", "", "", 1},
 		"a surprise came again": {func(r string) {
-			shard(t, r, 0, func(a *Assessment) bool { return surprised(a) && broken("s4")(a) })
-			shard(t, r, 0, surprised)
-		}, ExitUnexpected, "c s1 s4", "2 of 3 shards missing", "2 of 3 shards", 1},
+			shard(t, r, 1, func(a *Assessment) bool { return surprised(a) && broken("c")(a) })
+			shard(t, r, 1, surprised)
+		}, ExitUnexpected, "c s2", "2 of 3 shards missing", "2 of 3 shards", 1},
 		"broken off twice": {func(r string) { shard(t, r, 0, broken("s4")); shard(t, r, 0, broken("s4")) }, ExitInconclusive, "c s1",
 			"1 of 3 runs missing: s4 guard none", "3 of 3 shards", 1},
 		"one was done again": {func(r string) {

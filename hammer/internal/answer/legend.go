@@ -73,7 +73,7 @@ func (t table) shortLegend() (words string) {
 		words = "broke: two holders."
 	}
 	if t.r.Year != nil && t.r.Year.HasOtherTimeouts && t.shows(tally.Back) {
-		words = joined(words, "back in: only with short timeouts.")
+		words = joined(words, "back in: longer with stock timeouts.")
 	}
 	if slices.ContainsFunc(t.locks, t.needsLongerLease) {
 		words = joined(words, t.notAtLease()+": only if the lease outlasts the down-after.")
