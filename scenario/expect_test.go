@@ -222,3 +222,10 @@ func TestLimitOfDesignIsNoBug(t *testing.T) {
 		}
 	}
 }
+
+// A verdict names an early loss with its cause, so a scenario can expect it in that form.
+func TestEarlyLossHasACause(t *testing.T) {
+	if err := scenario.CheckFinding("early-loss/state-loss"); err != nil {
+		t.Error(err)
+	}
+}

@@ -340,7 +340,7 @@ func validateFinding(path, id string) *problem {
 	if has {
 		return first(
 			oneOf(path, cause, causes),
-			must(id == checker.DoubleGrant, path, "%s has no cause, only %s has one", id, checker.DoubleGrant),
+			must(id == checker.DoubleGrant || id == checker.EarlyLoss, path, "%s has no cause, only %s and %s have one", id, checker.DoubleGrant, checker.EarlyLoss),
 		)
 	}
 	return nil

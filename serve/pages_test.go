@@ -2,11 +2,13 @@ package serve_test
 
 import (
 	"fmt"
+	"html"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +16,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/results"
 	"lockchaos/runner"
+	"lockchaos/scenario"
 	"lockchaos/serve"
 	"lockchaos/serve/play"
 )
@@ -248,6 +251,33 @@ func TestPlayground(t *testing.T) {
 	}
 	if code, _, body := request(t, s, "/playground?"+url.Values{"ttl": {"9999999"}}.Encode(), here); code != 422 || !strings.Contains(body, "expected a whole number from 20 to 5000") {
 		t.Errorf("%d\n%s", code, body)
+	}
+}
+
+// Each example that the page links to shows what its name promises, and its file may run on real servers.
+func TestPlaygroundExamples(t *testing.T) {
+	want := map[string]string{
+		"The stale holder":                      "violated, findings: [lost-update, stale-holder, stale-write]",
+		"… with a fence":                        "safe, findings: [stale-holder]",
+		"A holder that checks its lease":        "safe}",
+		"A watchdog that is cut off":            "violated, findings: [lost-update",
+		"The server's clock jumps":              "ended too early",
+		"A failover that forgets the lock":      "[double-grant, early-loss, refused-holder, stale-write, token-regression]",
+		"Two masters":                           "there were two masters",
+		"Redlock, with a token from a majority": "safe, findings: [stale-holder]",
+	}
+	s := server(t, t.TempDir())
+	links := regexp.MustCompile(`<a class="pick" href="(\?.*?)">(.*?)</a>`).FindAllStringSubmatch(page(t, s, "/playground"), -1)
+	if len(links) != len(want) {
+		t.Errorf("the page has %d examples, expected %d", len(links), len(want))
+	}
+	for _, link := range links {
+		query, name := html.UnescapeString(link[1]), html.UnescapeString(link[2])
+		expectText(t, name, page(t, s, "/playground/result"+query), "<svg", want[name])
+		code, _, text := request(t, s, "/playground/"+play.File+query, here)
+		if file, err := scenario.Parse([]byte(text), play.File); code != http.StatusOK || err != nil || !file.RunsOn(scenario.Local) {
+			t.Errorf("%s: status %d, %v\n%s", name, code, err, text)
+		}
 	}
 }
 

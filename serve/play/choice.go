@@ -1,7 +1,6 @@
 package play
 
 import (
-	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -205,7 +204,7 @@ func (c Choice) Command() string {
 func (c Choice) Scenario(verdict *checker.Verdict) (*scenario.Scenario, error) {
 	var b strings.Builder
 	b.WriteString("# Made in the playground of chaos serve. It expects the result shown there.\n")
-	fmt.Fprintf(&b, "name: playground\nabout: %s\nworlds: [sim]\n", c.about())
+	fmt.Fprintf(&b, "name: playground\nabout: %s\n", c.about())
 	fmt.Fprintf(&b, "lock: {system: %s, ttl: %dms", c.Lock, c.TTL)
 	if c.Watchdog {
 		b.WriteString(", watchdog: true")
@@ -218,8 +217,13 @@ func (c Choice) Scenario(verdict *checker.Verdict) (*scenario.Scenario, error) {
 	fmt.Fprintf(&b, "guards: [%s]\n", c.Guard)
 	at := &instants{taken: map[time.Duration]bool{}}
 	b.WriteString("order:\n  # w1 asks first, so it holds the lock when the faults begin.\n")
+	var first time.Duration
+	if c.unheard() {
+		first = cutTakes
+		fmt.Fprintf(&b, "  - w1 acquires at %s\n", at.distinct(first))
+	}
 	for i := 1; i < c.Hosts; i++ {
-		fmt.Fprintf(&b, "  - %s acquires at %s\n", scenario.HostName(i), at.distinct(othersFrom+time.Duration(i)*time.Millisecond))
+		fmt.Fprintf(&b, "  - %s acquires at %s\n", scenario.HostName(i), at.distinct(first+othersFrom+time.Duration(i)*time.Millisecond))
 	}
 	b.WriteString(c.faults(at))
 	fmt.Fprintf(&b, "control: none\ndeadline: 30s\nexpect:\n  %s: %s\n", c.Guard, expected(verdict))
@@ -292,6 +296,9 @@ func (c Choice) unheard() bool { return c.Fail.On && c.ReplicasCut }
 // cutProofMillis is the time that the run needs to prove that the replicas are cut off, in milliseconds.
 const cutProofMillis = 80
 
+// cutTakes is enough time to cut off real replicas. They must not hear of the first lock.
+const cutTakes = 15 * time.Millisecond
+
 // failoverTakes is enough time for Sentinels to promote another master.
 const failoverTakes = 3 * time.Second
 
@@ -340,18 +347,19 @@ func (i *instants) interval(s Strike) (from, until time.Duration) {
 
 func ms(n int) time.Duration { return time.Duration(n) * time.Millisecond }
 
-// expected returns the expectation for the file: the outcome and all kinds of findings.
+// expected returns the expectation for the file: the outcome and all findings. It leaves out their causes,
+// which the timing of real servers can change.
 func expected(v *checker.Verdict) string {
 	if v == nil {
 		return "{outcome: safe}"
 	}
 	var found []string
 	for _, f := range v.Findings {
-		if f.ID != checker.NoConclusion && !slices.Contains(found, f.Kind()) {
-			found = append(found, f.Kind())
+		if f.ID != checker.NoConclusion && !slices.Contains(found, f.ID) {
+			found = append(found, f.ID)
 		}
 	}
-	slices.SortFunc(found, cmp.Compare)
+	slices.Sort(found)
 	s := "{outcome: " + string(v.Outcome)
 	if len(found) > 0 {
 		s += ", findings: [" + strings.Join(found, ", ") + "]"
