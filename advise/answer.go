@@ -115,7 +115,7 @@ const unproven = "NOT PROVEN: these runs do not show what the guide says. Do not
 // whichLock has the rule by which hammer chooses.
 const whichLock = "If you use a lock, take the fewest machines whose minutes without work a year fit your budget: chaos hammer counts them. A paused holder breaks Sentinel and Redlock too."
 
-// Text writes the code, and about ten lines around it.
+// Text writes the code with its limits, and about ten lines around it.
 func (a *Answer) Text(w io.Writer) error {
 	var b strings.Builder
 	use := "Use"
@@ -143,10 +143,11 @@ func (a *Answer) Text(w io.Writer) error {
 	if a.EnoughIf != "" {
 		fmt.Fprintf(&b, "  %s\n", a.assumption())
 	}
+	b.WriteString(bullets(a.Unmeasured))
 	if a.Proven {
 		fmt.Fprintln(&b, whichLock)
 	}
-	fmt.Fprintf(&b, "For the design document (--format markdown writes a page with pictures):\n  %s\n", strings.Join(slices.Concat(a.Design[:], a.Notes), "\n  "))
+	fmt.Fprintf(&b, "For the design document (--format markdown writes a page with pictures):\n  %s\n", strings.Join(a.Design[:], "\n  "))
 	if len(a.Also) > 0 {
 		var names []string
 		for _, c := range a.Also {

@@ -3,7 +3,10 @@ package advise
 import (
 	"embed"
 	"fmt"
+	"slices"
 	"strings"
+
+	"lockchaos/internal/program"
 )
 
 // files holds the code that the guide prints. The tests run it on real servers.
@@ -26,20 +29,41 @@ const commitAdvice = "Commit after each call, or after the transaction that a co
 	"A SELECT also opens a transaction, so first make your program commit before any long work, or choose a time above its longest work: " +
 	"ALTER ROLE CURRENT_USER SET idle_in_transaction_session_timeout = '10s';"
 
-// listing returns the code of a case and its alternative. block formats one file.
+// lostCommits is a limit of all SQL.
+const lostCommits = "A failover to an asynchronous replica can lose the last commits, and their protection with them."
+
+var fenceLimits = []string{
+	"The fence must check reads and writes.",
+	"It gets stuck when Redis loses the token counter (docs/fencing.md#repair-a-stuck-fence).",
+}
+
+// listing returns the code of a case and its alternative, each with its limits. block formats one file.
 func (c Case) listing(block func(language, code string) string) string {
-	parts := []string{block(c.Language, c.Code)}
+	file := func(language, code string, limits []string) string {
+		if language == "sql" {
+			limits = append(slices.Clip(limits), lostCommits)
+		}
+		return block(language, code) + "\n\nLimits of this code:\n\n" + bullets(limits) + "\n"
+	}
+	text := file(c.Language, c.Code, c.Limits)
 	if c.Language == "sql" {
-		parts = append(parts, commitAdvice)
+		text += commitAdvice + "\n\n"
 	}
 	if c.RedisCode != "" {
-		parts = append(parts, "Or, if the data is in Redis:", block("lua", c.RedisCode))
+		text += "Or, if the data is in Redis:\n\n" + file("lua", c.RedisCode, c.RedisLimits)
 	}
 	if c.fence != "" {
-		parts = append(parts, "Only if a write cannot name the version that it has read, use a fence instead. It must check reads and writes, "+
-			"and it gets stuck when Redis loses the token counter (docs/fencing.md#repair-a-stuck-fence):", block("sql", c.fence))
+		text += "Only if a write cannot name the version that it has read, use a fence instead:\n\n" + file("sql", c.fence, fenceLimits)
 	}
-	return strings.Join(parts, "\n\n") + "\n\n"
+	return text
+}
+
+// bullets returns a list for a terminal or a page. Its commands name this program.
+func bullets(items []string) (list string) {
+	for _, item := range items {
+		list += "* " + program.In(item) + "\n"
+	}
+	return list
 }
 
 func (c Case) plainCode() string {

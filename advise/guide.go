@@ -45,17 +45,18 @@ type Case struct {
 	Language string    // the language of Code: sql or lua
 	Code     string    // one complete file, without its last line end
 	Design   [2]string // two sentences for a design document
-	Limits   []string
+	Limits   []string  // of Code
 
 	// RedisCode is a Lua script that can replace Code, or "".
-	RedisCode string
+	RedisCode   string
+	RedisLimits []string
 	// fence is SQL that can replace Code with a fencing token, or "".
 	fence string
 	// EnoughIf is the condition under which the lock alone is enough, or "". The scenario assumes it, so
 	// its verdict calls Finding a cost, not damage.
 	EnoughIf string
-	// Notes holds the limits that even the short answer must name.
-	Notes []string
+	// Unmeasured says what the runs leave out.
+	Unmeasured []string
 
 	// Scenario is the name of a scenario that shows the case. Guard is the right form of protection in
 	// this scenario. The runs compare Guard with the lock alone, see Guards.
@@ -65,6 +66,12 @@ type Case struct {
 	// Writes returns the label of a write in pictures.
 	Writes func(timeline.Effect) string
 }
+
+// Limits of more than one file.
+const (
+	streamTimeout  = "A device must stop playing when its TTL is over without an answer, because another device can then take its place."
+	versionRefusal = "The database refuses the second of two writes, even if its client has the lock. That client must read again, and repeat its work."
+)
 
 // Cases lists all cases. For each question, the most common case comes first.
 var Cases = []Case{
@@ -86,14 +93,20 @@ var Cases = []Case{
 		Name: "streams", Does: "allow at most N, such as 2 streams for each user", Question: "atomic", Form: "an atomic count at the resource",
 		Language: "sql", Code: code("streams.sql"), RedisCode: code("streams.lua"),
 		Design: [2]string{
-			"One transaction locks the row of the user, counts the streams and adds one, so two devices cannot take the last place.",
-			"No lock service is part of this, so none of its failures can break the limit.",
+			"In PostgreSQL, one transaction locks the row of the user, counts the streams and adds one, so two devices cannot take the last place.",
+			"This needs no lock service, and the limit holds as long as the database keeps its commits.",
 		},
 		Limits: []string{
 			"With the isolation level REPEATABLE READ or SERIALIZABLE, a call can fail with a serialization error. Repeat the call.",
-			"A device must stop playing when its TTL is over without an answer, because another device can then take its place.",
+			streamTimeout,
+		},
+		RedisLimits: []string{
+			"Redis can forget streams in a restart, a failover or an eviction. A user can then exceed the limit until each device has called again. If that must never happen, take the SQL.",
+			streamTimeout,
+		},
+		Unmeasured: []string{
+			"The runs have no restart and no failover.",
 			"No stream expires in the measured runs. A device that dies keeps its place until its TTL is over. To see this with the guard slots, run `./chaos run single/streams-crash --on sim`.",
-			"Redis can forget streams in a restart or a failover. A user can then exceed the limit until each device has called again.",
 		},
 		Scenario: "single/streams", Guard: "atomic", Finding: "over-limit", Harm: "a user had more streams than allowed",
 		Writes: withValue("starts a stream (streams: %d)"),
@@ -118,7 +131,8 @@ var Cases = []Case{
 			"Each write names the version that its client has read, and the database refuses it if the document has changed since.",
 			"A holder that was paused past its lease overwrites nothing, and Redis has no token counter to lose.",
 		},
-		Limits: []string{
+		Limits: []string{versionRefusal},
+		Unmeasured: []string{
 			"The runs measure the version number. To measure a fence on reads and writes, run `./chaos run single/pause-after-acquire --guard none,fence-read --on sim`.",
 		},
 		Scenario: "single/pause-after-acquire", Guard: "version", Finding: "lost-update", Harm: "an update was lost",
@@ -132,15 +146,16 @@ var Cases = []Case{
 			"If the worker dies during the job, another worker takes over after a timeout, and the database accepts only the results of the last attempt.",
 		},
 		EnoughIf: "a second run does no damage",
-		Notes: []string{
-			"The runs measure start_run without a takeover. A takeover repeats effects outside the database, such as mails: give each an idempotency key.",
-			"Kubernetes does not replace the unique key. A CronJob can start two Jobs for one night, or none. A Lease expires under a paused holder like any lock.",
+		Unmeasured: []string{
+			"The runs measure start_run without a takeover.",
+			"To estimate how often a second worker starts the job while the first still runs it, use `./chaos odds --ttl 30s --work p50=5s,p99=60s --pauses 6/h,p50=80ms,p99=4s --rate 1/day --workers 3 --together`.",
 		},
 		Limits: []string{
+			"A takeover repeats effects outside the database, such as mails: give each an idempotency key.",
+			"Kubernetes does not replace the unique key. A CronJob can start two Jobs for one night, or none. A Lease expires under a paused holder like any lock.",
 			"Choose a timeout above the longest run, or no attempt can finish. Keep an alarm for a job that is not done in the morning.",
 			"Without take_over_run, a night has no run if its worker dies after it has added the row. " +
 				"To see this, run `./chaos run single/nightly-crash --on sim`.",
-			"To estimate how often a second worker starts the job while the first still runs it, use `./chaos odds --ttl 30s --work p50=5s,p99=60s --pauses 6/h,p50=80ms,p99=4s --rate 1/day --workers 3 --together`.",
 			"Use the planned date of the job, not the clock of the worker. If a worker starts late, its clock may show the next date.",
 		},
 		Scenario: "single/nightly", Guard: "run-once", Finding: "double-run", Harm: "the job ran twice in one night",
@@ -188,9 +203,7 @@ var Cases = []Case{
 			"Each write names the version that its client has read, and the database refuses it if the row has changed since.",
 			"This needs no fencing token, so it works with any lock. The lock only makes refusals rare.",
 		},
-		Limits: []string{
-			"The database refuses the second of two writes, even if its client has the lock. That client must read again, and repeat its work.",
-		},
+		Limits:   []string{versionRefusal},
 		Scenario: "single/pause-after-acquire", Guard: "version", Finding: "lost-update", Harm: "an update was lost",
 		Writes: withValue("writes (value: %d)"),
 	},

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"lockchaos/internal/markdown"
-	"lockchaos/internal/program"
 	"lockchaos/report/drawing"
 	"lockchaos/scenario"
 )
@@ -68,23 +67,17 @@ func (a *Answer) Markdown(w io.Writer, base string) ([]Picture, error) {
 		pictures = append(pictures, p)
 		fmt.Fprintf(&b, "\n## %s\n\n![%s](%s)\n", title, strings.Join(words, "; "), url.PathEscape(p.Name))
 	}
-	b.WriteString("\n## Limits\n\n")
-	for _, l := range a.limits() {
-		fmt.Fprintf(&b, "* %s\n", l)
-	}
+	b.WriteString("\n## Limits of the runs\n\n" + bullets(a.limits()))
 	_, err := io.WriteString(w, b.String())
 	return pictures, err
 }
 
-// limits lists what the runs and the form of protection do not guarantee.
+// limits lists what the runs do not show.
 func (a *Answer) limits() []string {
-	all := append(slices.Concat(a.Notes, a.Limits),
+	all := append(slices.Clip(a.Unmeasured),
 		"The pause is made on purpose. The runs show that the damage can happen, not how often: `./chaos odds` estimates that.")
 	if a.Where == worlds[scenario.Simulation] {
 		all = append(all, "The lock library is real, and the servers are simulated. `--on local` uses real servers.")
-	}
-	for i, text := range all {
-		all[i] = program.In(text)
 	}
 	return all
 }
