@@ -6,9 +6,11 @@ import (
 	"errors"
 	"maps"
 	"os/exec"
+	"strings"
 	"time"
 
 	"lockchaos/cluster"
+	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/redisserver/observer"
 	"lockchaos/cluster/local/service"
 	"lockchaos/internal/vclock"
@@ -39,15 +41,19 @@ func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vcloc
 		spawn:    m.spawn.With(start),
 		clusters: map[*Cluster]bool{}, serial: m.skipSerial(),
 	}
-	if startsAtOnce {
-		return view.Up(ctx, spec)
-	}
 	var c *Cluster
-	err := clock.Unattended(func() (err error) {
+	up := func() (err error) {
 		c, err = view.Up(ctx, spec)
 		return err
-	})
+	}
+	var err error
+	if startsAtOnce {
+		err = up()
+	} else {
+		err = clock.Unattended(up)
+	}
 	if c != nil {
+		err = cmp.Or(err, c.checkCounter())
 		for _, peer := range c.peerListeners {
 			err = cmp.Or(err, clock.Serves(int(peer.addr().Port())))
 		}
@@ -56,6 +62,19 @@ func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vcloc
 		return nil, errors.Join(err, c.Close())
 	}
 	return c, err
+}
+
+// checkCounter fails if a server takes its time from the processor's counter, and the virtual clock cannot set that.
+func (c *Cluster) checkCounter() error {
+	if !vclock.CounterIsReal() {
+		return nil
+	}
+	for _, n := range c.group.Nodes {
+		if strings.Contains(process.LogSince(c.group.LogOf(n.Name), 0), "monotonic clock: X86 TSC") {
+			return errors.New("the server reads the time with the instruction rdtsc, which this machine does not trap")
+		}
+	}
+	return nil
 }
 
 // startTime is the virtual time that a new server gets. Valkey 9.1 sleeps before it listens.

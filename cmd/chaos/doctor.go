@@ -57,8 +57,8 @@ func clockRows(trouble error) [][]string {
 	if vclock.CounterIsReal() {
 		return [][]string{
 			{name, "works", purpose},
-			{"", "limit:", "this machine does not trap the instruction rdtsc, so programs that use it see the real time: Valkey 9.1, a Redis built with USE_PROCESSOR_CLOCK, and some timing libraries. The usual clocks of Go, Java, Node and Python are not affected"},
-			{"", "to do:", "for such a server or client, run explore with --clock real, and test wrong clocks on another machine"},
+			{"", "limit:", "this machine does not trap the instruction rdtsc, so explore runs in real time on servers that use it, such as Valkey 9.1. The usual clocks of Go, Java, Node and Python are not affected"},
+			{"", "to do:", "if your client times its lease with rdtsc, run explore with --clock real, and test wrong clocks on another machine"},
 		}
 	}
 	if trouble == nil {

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"lockchaos/cluster/local/redisserver"
 	"lockchaos/internal/testtier"
 	"lockchaos/internal/vclock"
 )
@@ -63,6 +65,24 @@ func TestDoctorNamesTheRealCounter(t *testing.T) {
 	if strings.Contains(here.out.String(), limit) != vclock.CounterIsReal() {
 		t.Errorf("CounterIsReal is %t, but doctor says:\n%s", vclock.CounterIsReal(), &here.out)
 	}
+}
+
+// Valkey 9.1 logs this line, and its monotonic clock would stay real beside the virtual clock of the workers.
+func TestExploreTakesRealTimeForAServerOnTheRealCounter(t *testing.T) {
+	testtier.Needs(t, testtier.Redis, testtier.Python)
+	t.Parallel()
+	program, err := redisserver.Find()
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := filepath.Join(t.TempDir(), "redis-server")
+	write(t, server, "#!/bin/bash\n[ $1 = --version ] || echo 'monotonic clock: X86 TSC @ 2000 ticks/us'\nexec '"+program+"' \"$@\"\n")
+	if err := os.Chmod(server, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	search := command(t, "explore", "--lock", "single", "--on", "local", "--for", "1ns", "--results", t.TempDir())
+	search.cmd.Env = append(search.cmd.Env, "LOCKCHAOS_REDIS_SERVER="+server)
+	search.behind("python3", "../../internal/vclock/testdata/no_counter_trap.py").expect(t, 2, "The search ran in real time", "rdtsc")
 }
 
 // Root in a container lacks these capabilities, and PostgreSQL runs as another user.
