@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -34,6 +35,12 @@ var (
 	gradleStatement = lazy.Compile(`(?:[,(]\s*|[^;\n])+`)
 	// gradleOtherCode matches the first sign of a test, of a provided library (group 1) or of a classifier (group 2).
 	gradleOtherCode = lazy.Compile(`\btest[A-Z]\w*[ \t]*[("'gl]|\b(compileOnly|provided)|(\bclassifier\b|["'][\w.-]+:[\w.-]+:[^"':\n]*:)`)
+	// gradleProvided matches the declaration of a provided library. The group is its arguments.
+	gradleProvided = lazy.Compile(`(?s)\b(?:compileOnly|provided)\w*(?:["']\s*[,(]|[ \t(])(.*)`)
+	// gradleOwnLibrary matches what comes with Gradle, and words around a library.
+	gradleOwnLibrary = lazy.Compile(`\b(?:gradleApi|localGroovy|kotlin)\([^)]*\)|\bplatform\b`)
+	// gradleArgument matches a name or a variable before any block.
+	gradleArgument = lazy.Compile(`^[^{}]*[\w$]`)
 	// gradleImport matches the use of another script or build. The groups are the verb, and the path if it is plain.
 	gradleImport = lazy.Compile(`\b(includeBuild\b|apply[\s({]*from\b)[\s:=(]*(?:(?:\w+\.)?file\()?(?:["'](?:\$\{?(?:\w+\.)?(?:root|project)Dir\}?/)?([^"'$\n]+)["'])?`)
 )
@@ -96,7 +103,7 @@ func (t *Tree) variable(file, expression string) (value string) {
 }
 
 // namedIn returns the dependencies that a part of a script names.
-func (t *Tree) namedIn(file, text string, aliases map[string]dependency) (all []dependency) {
+func (t *Tree) namedIn(file, text string, aliases map[string][]dependency) (all []dependency) {
 	for _, found := range slices.Concat(coordinates.FindAllStringSubmatch(text, -1), namedParts.FindAllStringSubmatch(text, -1)) {
 		version := found[3]
 		if found[4] != "" {
@@ -106,11 +113,27 @@ func (t *Tree) namedIn(file, text string, aliases map[string]dependency) (all []
 		all = append(all, mavenVersion(found[1]+":"+found[2], version))
 	}
 	for _, use := range catalogueUse.FindAllStringSubmatch(text, -1) {
-		if d, ok := aliases[strings.TrimSuffix(use[1], ".get")]; ok {
-			all = append(all, d)
-		}
+		all = append(all, aliases[strings.TrimSuffix(use[1], ".get")]...)
 	}
 	return all
+}
+
+// providesUnknown reports whether a statement has compileOnly before something that could be any library, such as a variable.
+func providesUnknown(statement string, aliases map[string][]dependency) bool {
+	call := gradleProvided.FindStringSubmatch(statement)
+	if call == nil {
+		return false
+	}
+	rest := catalogueUse.ReplaceAllStringFunc(call[1], func(use string) string {
+		if _, alias, _ := strings.Cut(use, "."); aliases[strings.TrimSuffix(alias, ".get")] != nil {
+			return ""
+		}
+		return use
+	})
+	for _, known := range []*lazy.Regexp{coordinates, namedParts, gradleOwnLibrary} {
+		rest = known.ReplaceAllString(rest, "")
+	}
+	return gradleArgument.MatchString(rest)
 }
 
 func readGradle(t *Tree, m *manifest, content []byte) error {
@@ -125,13 +148,17 @@ func readGradle(t *Tree, m *manifest, content []byte) error {
 				m.add(unresolved(d.name, map[bool]string{true: provided, false: variant}[sign[1] != ""]))
 			}
 		}
+		m.usesUnread = m.usesUnread || providesUnknown(statement, aliases)
 	}
 	for i, d := range m.dependencies {
 		m.dependencies[i] = withBOM(boms, d)
 	}
 	for _, use := range gradlePlatform.FindAllStringSubmatch(text, -1) {
+		if bom := aliases[strings.TrimPrefix(use[2], "libs.")]; bom != nil {
+			use[2] = bom[0].name
+		}
 		if use[1] == "" {
-			m.platforms = append(m.platforms, cmp.Or(aliases[strings.TrimPrefix(use[2], "libs.")].name, use[2]))
+			m.platforms = append(m.platforms, use[2])
 		}
 	}
 	m.hasRules = gradleRule.MatchString(text)
@@ -169,14 +196,16 @@ func (t *Tree) gradleRoot(file string) string {
 	return "."
 }
 
-// catalogueAbove returns the entries of the nearest version catalogue, by the names that build files use.
-func (t *Tree) catalogueAbove(file string) map[string]dependency {
-	aliases := map[string]dependency{}
+// catalogueAbove returns the entries of the nearest version catalogue, by the names that build files use. A bundle has several.
+func (t *Tree) catalogueAbove(file string) map[string][]dependency {
+	aliases := map[string][]dependency{}
 	for _, dir := range upwards(path.Dir(file)) {
 		if catalogue := path.Join(dir, "gradle/libs.versions.toml"); t.exists(catalogue) {
 			for _, d := range t.load(catalogue, &format{shared: true, read: readCatalogue}).dependencies {
 				d.indirect = false
-				aliases[d.asked[0]] = d
+				for _, alias := range d.asked {
+					aliases[alias] = append(aliases[alias], d)
+				}
 			}
 			break
 		}
@@ -191,7 +220,13 @@ func readCatalogue(_ *Tree, m *manifest, text []byte) error {
 	if err != nil {
 		return err
 	}
-	libraries := file.table("libraries")
+	libraries, bundles := file.table("libraries"), map[string][]string{}
+	for name := range file.table("bundles") {
+		for _, member := range file.table("bundles").list(name) {
+			alias := accessor.Replace(fmt.Sprint(member))
+			bundles[alias] = append(bundles[alias], "bundles."+accessor.Replace(name))
+		}
+	}
 	for _, alias := range slices.Sorted(maps.Keys(libraries)) {
 		entry := libraries.table(alias)
 		name := cmp.Or(entry.text("module"), entry.text("group")+":"+entry.text("name"))
@@ -203,7 +238,7 @@ func readCatalogue(_ *Tree, m *manifest, text []byte) error {
 			name, version = parts[0]+":"+parts[1], parts[2]
 		}
 		d := mavenVersion(name, version)
-		d.asked, d.indirect = []string{accessor.Replace(alias)}, true
+		d.asked, d.indirect = append(bundles[accessor.Replace(alias)], accessor.Replace(alias)), true
 		m.add(d)
 	}
 	return nil

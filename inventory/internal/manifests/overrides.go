@@ -103,11 +103,30 @@ func (t *Tree) javaDoubt(file string, d dependency) string {
 		return fmt.Sprintf("but %s may override it", d.manager)
 	}
 	if path.Ext(d.file) == ".xml" {
-		return ""
+		return t.mavenDoubt(file)
 	}
 	for _, script := range t.gradleScripts(file) {
 		if script.usesUnread || !d.locked && script.mayChange(d) {
 			return strings.ReplaceAll(mayOverride, "FILE", script.file)
+		}
+	}
+	return ""
+}
+
+var (
+	// otherBuild matches a flag of Maven that names another POM, or turns a profile off.
+	otherBuild = lazy.Compile(`(?:^|\s)(?:-f|--file\b|(?:-P|--activate-profiles)[\s="']*(?:\S*,\s*)?[!-])`)
+	// failureFlag matches the other flags that begin with -f.
+	failureFlag = lazy.Compile(`(?m)-f(?:ae|f|n|os)(?:[ \t\r]|$)`)
+)
+
+// mavenDoubt says why Maven may not build a source file as its POM says, or returns "".
+func (t *Tree) mavenDoubt(file string) string {
+	for _, dir := range upwards(path.Dir(file)) {
+		for _, config := range t.glob(dir, ".mvn/maven.config") {
+			if flags, err := t.text(config, input.Source); err != nil || otherBuild.MatchString(failureFlag.ReplaceAllString(string(flags), "")) {
+				return strings.ReplaceAll(mayOverride, "FILE", config)
+			}
 		}
 	}
 	return ""
