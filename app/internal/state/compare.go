@@ -144,21 +144,19 @@ func (b *Baseline) values(s State) map[Place]value {
 	all := map[Place]value{}
 	count := func(p Place) { all[p] = value{rows: all[p].rows + 1} }
 	b.each(s, func(table string, t *Table, r Row) {
-		var content []string
-		for name, text := range r.Values {
-			switch p := (Place{table, r.Key, name}); {
-			case b.varying[p] || b.ignored(p):
-			case r.Key != "":
-				all[p] = value{text: cmp.Or(text, "empty")}
-			default:
-				content = append(content, strings.TrimPrefix(name+"="+text, "="))
-			}
-		}
 		if r.Key != Only {
 			count(Place{table, sizeRow, t.Unit})
 		}
-		if slices.Sort(content); len(content) > 0 {
-			count(Place{Table: table, Row: t.Unit + " with " + strings.Join(content, " ")})
+		if r.Key == "" {
+			if content := b.content(table, r); content != "" {
+				count(Place{Table: table, Row: t.Unit + " with " + content})
+			}
+			return
+		}
+		for name, text := range r.Values {
+			if p := (Place{table, r.Key, name}); !b.varying[p] && !b.ignored(p) {
+				all[p] = value{text: cmp.Or(text, "empty")}
+			}
 		}
 	})
 	return all
@@ -212,7 +210,13 @@ func (b *Baseline) Compare(got End) (list []Difference) {
 		d.Doubtful = fleeting || slices.Contains(t.MaybeIDs, cmp.Or(d.Column, d.counted))
 		list = append(list, d)
 	}
-	return append(list, b.compareVarying(got)...)
+	list = append(list, b.compareVarying(got)...)
+	for _, d := range b.reordered(got.State) {
+		if !slices.ContainsFunc(list, func(other Difference) bool { return other.Table == d.Table }) {
+			list = append(list, d)
+		}
+	}
+	return list
 }
 
 // onlyColumn returns the compared column of a table that differs, or "" if there are several.

@@ -85,6 +85,7 @@ func (t *Table) readKey(ctx context.Context, c redis.Cmdable, key string) error 
 		}
 		return err
 	case "stream":
+		t.Ordered = true
 		all, err := c.XRange(ctx, key, "-", "+").Result()
 		for _, m := range all {
 			values := map[string]string{}

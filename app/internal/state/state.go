@@ -30,7 +30,7 @@ type Table struct {
 	// MaybeIDs are the columns that only their name links to the generated ids of a table.
 	MaybeIDs []string
 
-	Ordered   bool              `json:",omitempty"` // the rows are a list
+	Ordered   bool              `json:",omitempty"` // the rows without a key are a list
 	Sequences map[string]Column `json:",omitempty"` // for each column with generated numbers, the column that generates them
 	Key       []string          `json:",omitempty"` // the columns of Row.Key
 }
@@ -105,7 +105,7 @@ func Lines(output string) *Table {
 }
 
 // Since returns a state without what another order of harmless work changes: the numbers that sequences
-// have generated since start, and the places of new entries in a list.
+// have generated since start, and the places of new entries in a list, which reordered compares.
 func (s State) Since(start State) State {
 	plain := State{}
 	for name, original := range s {
@@ -113,7 +113,7 @@ func (s State) Since(start State) State {
 		plain[name] = t
 		if t.Ordered && start[name] != nil {
 			t.Facts = maps.Clone(t.Facts)
-			t.Facts["order"] = t.orderOf(start[name].Rows)
+			t.Facts[order] = t.orderOf(start[name].Rows)
 		}
 		for column, source := range t.Sequences {
 			t.hideNewNumbers(column, start[source.Table], source.Name)
@@ -150,12 +150,12 @@ func (t *Table) orderOf(old []Row) string {
 	for i, r := range slices.Backward(old) {
 		was[fmt.Sprint(r.Values)] = i + 1
 	}
-	var order []string
+	var positions []string
 	for _, r := range t.Rows {
-		if at := was[fmt.Sprint(r.Values)]; at > 0 {
-			order = append(order, strconv.Itoa(at))
+		if at := was[fmt.Sprint(r.Values)]; at > 0 && r.Key == "" {
+			positions = append(positions, strconv.Itoa(at))
 			delete(was, fmt.Sprint(r.Values))
 		}
 	}
-	return strings.Join(order, " ")
+	return strings.Join(positions, " ")
 }
