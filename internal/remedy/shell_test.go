@@ -78,6 +78,15 @@ func (e ended) failsWith(words string) {
 	}
 }
 
+func TestScriptsRefuseToRunWithoutTimeout(t *testing.T) {
+	for _, call := range [][]string{{"append-only.sh", "127.0.0.1:1"}, {"planned-failover.sh", "locks", "127.0.0.1:1", "127.0.0.1:2"}} {
+		cmd := exec.Command("sh", call...)
+		cmd.Dir, cmd.Env = "scripts", []string{"PATH=" + t.TempDir(), "REDIS_CLI=echo"}
+		output, err := cmd.CombinedOutput()
+		ended{t, string(output), err}.failsWith("the program timeout is missing")
+	}
+}
+
 // mishaps returns those of testdata/unlucky-cli.sh that strike.
 func mishaps() []string {
 	return testtier.Size(testtier.Servers, []string{"KILL"}, []string{"refusal", "lost-reply", "network", "INT", "KILL"})

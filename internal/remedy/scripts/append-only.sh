@@ -1,5 +1,6 @@
 #!/bin/sh
 # Makes a running server sync each write to its append-only file. Needs Redis 6.2 or later, or Valkey.
+# It also needs the program timeout.
 # Back up its dump.rdb first. Run the script for each server, also for replicas.
 #
 #   sh append-only.sh HOST:PORT
@@ -16,7 +17,6 @@ set -u
 [ $# -eq 1 ] || { sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 64; }
 server=$1
 cli=${REDIS_CLI:-$(command -v redis-cli || echo valkey-cli)}
-limit=$(command -v timeout >/dev/null && echo "timeout 60")
 remains="This run has changed no setting."
 [ -z "${NO_REWRITE:-}" ] || REWRITE=0
 
@@ -25,10 +25,11 @@ fail() {
 	exit 1
 }
 trap 'fail interrupted' INT TERM HUP
+command -v timeout >/dev/null || fail "the program timeout is missing, so a hung server would block this script. On macOS: brew install coreutils"
 
 ask() {
-	# shellcheck disable=SC2086 # both are lists of words
-	$limit $cli -e --raw -h "${server%:*}" -p "${server##*:}" "$@" </dev/null
+	# shellcheck disable=SC2086 # a list of words
+	timeout 60 $cli -e --raw -h "${server%:*}" -p "${server##*:}" "$@" </dev/null
 }
 
 # must COMMAND... puts the reply into $reply.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Replaces the master of a Sentinel group without losing a write or a lock. Needs Redis 6.2 or later, or Valkey.
+# It also needs the program timeout.
 #
 #   sh planned-failover.sh MASTER_NAME MASTER_HOST:PORT SENTINEL_HOST:PORT
 #
@@ -21,7 +22,6 @@ set -u
 [ $# -eq 3 ] || { sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2; exit 64; }
 name=$1 old=$2 sentinel=$3
 cli=${REDIS_CLI:-$(command -v redis-cli || echo valkey-cli)}
-limit=$(command -v timeout >/dev/null && echo "timeout 5")
 remains="This run has not changed the master."
 
 fail() {
@@ -29,13 +29,14 @@ fail() {
 	exit 1
 }
 trap 'fail interrupted' INT TERM HUP
+command -v timeout >/dev/null || fail "the program timeout is missing, so a hung server would block this script. On macOS: brew install coreutils"
 
 # ask ADDRESS COMMAND... prints the reply of a server, and fails on an error.
 ask() (
 	host=${1%:*} port=${1##*:}
 	shift
-	# shellcheck disable=SC2086 # both are lists of words
-	reply=$($limit $cli -e --raw -h "$host" -p "$port" "$@" </dev/null) || exit
+	# shellcheck disable=SC2086 # a list of words
+	reply=$(timeout 5 $cli -e --raw -h "$host" -p "$port" "$@" </dev/null) || exit
 	printf '%s\n' "$reply" | tr -d '\r'
 )
 
