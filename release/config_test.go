@@ -38,7 +38,8 @@ func TestConfig(t *testing.T) {
 	}
 	deb := c.NFPMs[0].Overrides["deb"]
 	for _, p := range local.Inventory(t.Context()) {
-		packages, debian := strings.CutPrefix(p.Get, "apt-get install ")
+		command, _, _ := strings.Cut(strings.Replace(p.Get, "scripts/apt-install.sh ", "apt-get install ", 1), "#")
+		packages, debian := strings.CutPrefix(command, "apt-get install ")
 		if !debian {
 			continue // no Debian package has this program
 		}

@@ -108,6 +108,24 @@ func TestInstallationEnablesNoService(t *testing.T) {
 	}
 }
 
+// apt-get remove leaves the links of a service. A package that is only upgraded must keep its service.
+func TestInstallationDisablesTheServiceOfARemovedPackage(t *testing.T) {
+	const echo = `echo "$*"`
+	dir := machine(t, map[string]string{
+		"deb-systemd-helper": echo, "update-rc.d": echo, "dpkg-query": "echo config-files other; echo config-files old; echo installed used",
+		"apt-get": `[ "$1" = install ] || exit 0
+			for word; do case $word in DPkg::Path=*) first=${word#*=}; PATH=${first%%:*}:$PATH ;; esac; done
+			for name in old used; do
+				export DPKG_MAINTSCRIPT_PACKAGE=$name
+				update-rc.d $name defaults 19; deb-systemd-helper was-enabled $name
+			done`,
+	})
+	const want = "old defaults-disabled 19\nold disable\ndisable old\nwas-enabled old\nused defaults-disabled 19\nwas-enabled used\n"
+	if out, err := runOn(t, dir, "apt-install.sh", "old"); err != nil || out != want {
+		t.Errorf("%v:\n%s", err, out)
+	}
+}
+
 // This dpkg and apt-get keep the state of redis-server in a file. Like the real ones, apt-get refuses to work after
 // an interrupted dpkg, and the script of the package enables its service.
 func TestSetUpRepairsAnInterruptedInstallation(t *testing.T) {

@@ -23,10 +23,20 @@ replacing() {
 	exec "${0##*/}" "$@"
 }
 
+# wasRemoved succeeds if the calling package was removed earlier. The links that enable its service are still there.
+wasRemoved() { case " ${LOCKCHAOS_REMOVED_PACKAGES:-} " in *" ${DPKG_MAINTSCRIPT_PACKAGE:-?} "*) ;; *) return 1 ;; esac }
+
 case ${0##*/} in
 # These two record the service as disabled. Without a record, the next upgrade would enable it.
-deb-systemd-helper) replacing enable update-state "$@" ;;
-update-rc.d) replacing defaults defaults-disabled "$@" ;;
+deb-systemd-helper)
+	case " $* " in *" was-enabled "*) ! wasRemoved || (replacing was-enabled disable "$@") ;; esac
+	replacing enable update-state "$@"
+	;;
+update-rc.d)
+	(replacing defaults defaults-disabled "$@")
+	[ "${2:-}" != defaults ] || ! wasRemoved || replacing defaults disable "$1" defaults
+	exit 0
+	;;
 deb-systemd-invoke | invoke-rc.d | pg_createcluster) exit 0 ;;
 esac
 
@@ -50,13 +60,19 @@ install() {
 		-o DPkg::Path="$standins:$system" -o DPkg::Lock::Timeout=300 -o DPkg::Options::=--force-confold "$@"
 }
 
+# packages prints the packages that have a status, as in: packages installed Package.
+packages() { dpkg-query -W -f "\${db:Status-Status} \${$2}\n" 2>/dev/null | sed -n "s/^$1 //p"; }
+
+# shellcheck disable=SC2046,SC2005 # echo puts the names on one line
+LOCKCHAOS_REMOVED_PACKAGES=$(echo $(packages config-files Package))
+export LOCKCHAOS_REMOVED_PACKAGES
+
 # After an interrupt, apt-get refuses to work until dpkg has run. dpkg fails for a package whose files or dependencies
 # are missing, and apt-get then fetches them.
 if command -v dpkg >/dev/null && ! PATH=$standins:$PATH:$system dpkg --force-confold --configure -a; then
 	dpkgFailed=yes
 fi
-# shellcheck disable=SC2016 # fields of dpkg-query
-halfInstalled=$(dpkg-query -W -f '${db:Status-Status} ${binary:Package}\n' 2>/dev/null | sed -n 's/^half-installed //p')
+halfInstalled=$(packages half-installed binary:Package)
 # shellcheck disable=SC2086 # a list of words
 [ -z "${dpkgFailed:-}$halfInstalled" ] || install --fix-broken --reinstall $halfInstalled
 install --no-upgrade "$@"

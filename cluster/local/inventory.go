@@ -38,7 +38,7 @@ func Inventory(ctx context.Context) []Part {
 			Get: "apt-get install libfaketime", Found: faketime()},
 	}
 	for _, s := range services(nil) {
-		p := Part{Name: s.Kind, For: s.For, Get: s.Install, Found: version(ctx, programOf(s))}
+		p := Part{Name: s.Kind, For: s.For, Get: withoutService(s.Install), Found: version(ctx, programOf(s))}
 		at := len(parts)
 		if s.Kind == cluster.KindRedis { // the default kind has no name, and keeps the resource
 			p.Name, p.Needed, at = "redis-server", true, 0
@@ -49,6 +49,14 @@ func Inventory(ctx context.Context) []Part {
 		parts = append(parts, Part{Name: "loopback addresses", For: "all runs on real servers", Get: addAddresses, Needed: true})
 	}
 	return parts
+}
+
+// withoutService replaces an install command of apt-get, which would enable and start a server that every user can reach.
+func withoutService(install string) string {
+	if packages, isApt := strings.CutPrefix(install, "apt-get install "); isApt {
+		return "scripts/apt-install.sh " + packages + " # as root, in a clone of lockchaos"
+	}
+	return install
 }
 
 // faketime returns the path of libfaketime, and says so if the Redis server cannot use it.
@@ -67,7 +75,7 @@ func faketime() string {
 func Missing(kind string) string {
 	for _, s := range services(nil) {
 		if s.Kind == kind && kind != cluster.KindRedis && programOf(s) == "" {
-			return s.Install
+			return withoutService(s.Install)
 		}
 	}
 	return ""

@@ -439,7 +439,7 @@ func TestNoPostgres(t *testing.T) {
 	t.Setenv(postgres.Variable, t.TempDir())
 	m := open(t)
 	_, err := m.Up(context.Background(), pgSpec)
-	if !errors.Is(err, postgres.ErrNoPostgres) || !strings.Contains(err.Error(), "apt-get install postgresql") || !strings.Contains(err.Error(), postgres.Variable) {
+	if !errors.Is(err, postgres.ErrNoPostgres) || !strings.Contains(err.Error(), "make deps") || !strings.Contains(err.Error(), postgres.Variable) {
 		t.Error(err)
 	}
 	if _, err := m.PostgresVersion(context.Background()); !errors.Is(err, postgres.ErrNoPostgres) {

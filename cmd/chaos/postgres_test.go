@@ -25,7 +25,7 @@ func TestNoPostgres(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
-	const get = "apt-get install postgresql"
+	const get = "make deps"
 	for name, c := range map[string]struct {
 		args []string
 		code int

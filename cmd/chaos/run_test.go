@@ -374,7 +374,7 @@ func TestDoctor(t *testing.T) {
 	command(t, "doctor").expect(t, results.ExitExpected, "redis-server", "libfaketime", "clock faults on real servers")
 	c := command(t, "doctor")
 	c.cmd.Env = append(c.cmd.Env, "PATH="+t.TempDir())
-	c.expect(t, results.ExitHarness, "apt-get install redis-server")
+	c.expect(t, results.ExitHarness, "scripts/apt-install.sh redis-server #")
 	if _, err := exec.LookPath("redis-server"); err != nil {
 		t.Fatal("the tests need redis-server: make test installs it")
 	}

@@ -23,7 +23,7 @@ import (
 )
 
 // ErrNoPostgres means that PostgreSQL is not installed.
-var ErrNoPostgres = errors.New("PostgreSQL is not installed: install it (apt-get install postgresql), " +
+var ErrNoPostgres = errors.New("PostgreSQL is not installed: install it (make deps, in a clone of lockchaos), " +
 	"or set the directory of the programs initdb and postgres in " + Variable)
 
 // ErrCannotRun means that PostgreSQL is installed, but cannot run on this machine.
