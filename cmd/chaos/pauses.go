@@ -76,7 +76,7 @@ func (f pausesFlags) measure(ctx context.Context, out io.Writer) error {
 	}
 	fmt.Fprintln(out)
 	if limited {
-		fmt.Fprintf(out, "the CPU limit of this container stopped it %d times, for %s in all\n", after.Times-before.Times, after.Time-before.Time)
+		fmt.Fprintf(out, "CPU limits stopped this container %d times, for %s in all\n", after.Times-before.Times, after.Time-before.Time)
 	}
 	fmt.Fprintf(out, "saved: %s\n", f.file)
 	if len(all) < law.MinValues {

@@ -50,6 +50,7 @@ func Memory(root fs.FS) int64 {
 	lower("proc/meminfo", "MemAvailable:", 1024)
 	for _, dir := range Dirs(root, "memory") {
 		lower(dir+"/memory.max", "", 1)
+		lower(dir+"/memory.high", "", 1) // above it, the kernel nearly stops the process
 		lower(dir+"/memory.limit_in_bytes", "", 1)
 	}
 	return least

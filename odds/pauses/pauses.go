@@ -39,17 +39,16 @@ type Throttling struct {
 	Time  time.Duration
 }
 
-// Throttled reads the throttling of this process's control group, of version 1 or 2. It
-// returns false if the kernel does not report it. root is the root of the file system.
-func Throttled(root fs.FS) (Throttling, bool) {
+// Throttled adds up the throttling of this process's control group and of the groups above it, because each counts
+// only its own limit. It returns false if the kernel does not report it. root is the root of the file system.
+func Throttled(root fs.FS) (sum Throttling, reported bool) {
 	for _, dir := range cgroup.Dirs(root, "cpu") {
-		if stat, err := fs.ReadFile(root, path.Join(dir, "cpu.stat")); err == nil {
-			if t, ok := parse(string(stat)); ok {
-				return t, true
-			}
+		stat, _ := fs.ReadFile(root, path.Join(dir, "cpu.stat")) // a container does not see all groups
+		if t, ok := parse(string(stat)); ok {
+			sum, reported = Throttling{sum.Times + t.Times, sum.Time + t.Time}, true
 		}
 	}
-	return Throttling{}, false
+	return sum, reported
 }
 
 func parse(stat string) (t Throttling, ok bool) {

@@ -16,6 +16,7 @@ func TestThrottled(t *testing.T) {
 		"version 2, container":   {map[string]string{"proc/self/cgroup": "0::/\n", "sys/fs/cgroup/cpu.stat": v2}, true},
 		"version 1":              {map[string]string{"proc/self/cgroup": "3:cpuset:/\n2:cpu,cpuacct:/app\n", "sys/fs/cgroup/cpu/app/cpu.stat": v1}, true},
 		"version 1, container":   {map[string]string{"proc/self/cgroup": "2:cpu:/docker/1\n0::/\n", "sys/fs/cgroup/cpu/cpu.stat": v1}, true},
+		"the limit of a parent":  {map[string]string{"proc/self/cgroup": "0::/pod/app\n", "sys/fs/cgroup/pod/app/cpu.stat": "nr_throttled 0\n", "sys/fs/cgroup/pod/cpu.stat": v2}, true},
 		"no limit possible":      {map[string]string{"proc/self/cgroup": "0::/\n", "sys/fs/cgroup/cpu.stat": "usage_usec 7\n"}, false},
 		"no control groups":      {nil, false},
 		"an unexpected format":   {map[string]string{"proc/self/cgroup": "0\n::\n", "cpu.stat": v2}, false},
