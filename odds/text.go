@@ -51,11 +51,15 @@ func (a *Answer) Markdown(w io.Writer) error {
 // summary is the answer in a few lines. It applies escape to lines with texts from files.
 func (a *Answer) summary(escape func(string) string) []string {
 	now := a.Rows[0]
-	lines := []string{fmt.Sprintf("%s, TTL %s: %s double runs in a million jobs (95 %% interval %s to %s), %s.",
-		a.Lock, now.TTL, number(now.Million.Value), number(now.Million.Low), number(now.Million.High), rateText(now.Day.Value))}
+	subject := a.Lock + ", TTL " + now.TTL
+	if a.Pause == "" {
+		subject += ", if workers never pause"
+	}
+	lines := []string{fmt.Sprintf("%s: %s double runs in a million jobs (95 %% interval %s to %s), %s.",
+		subject, number(now.Million.Value), number(now.Million.Low), number(now.Million.High), rateText(now.Day.Value))}
 	if now.Million.Value == 0 {
-		lines[0] = fmt.Sprintf("%s, TTL %s: no double run seen; there are fewer than %s in a million jobs, %s.",
-			a.Lock, now.TTL, number(now.Million.High), rateText(now.Day.High))
+		lines[0] = fmt.Sprintf("%s: no double run seen; there are fewer than %s in a million jobs, %s.",
+			subject, number(now.Million.High), rateText(now.Day.High))
 	}
 	if a.Warning != "" {
 		lines = []string{a.Warning, lines[0]}

@@ -24,7 +24,7 @@ func TestOdds(t *testing.T) {
 		t.Errorf("the plot is %.40q: %v", b, err)
 	}
 	command(t, append(args, "--work", "40ms", "--lock", "redlock", "--price", "2", "--format", "markdown")...).
-		expect(t, results.ExitExpected, "no double run seen; there are fewer than", "| TTL 1s |", "| cost a year |")
+		expect(t, results.ExitExpected, "if workers never pause: no double run seen; there are fewer than", "| TTL 1s |", "| cost a year |")
 	for flag, says := range map[string]string{
 		"--lock=postgres":    `--lock "postgres", expected one of single`,
 		"--ttl=0s":           "--ttl 0s: expected 1ms to",
