@@ -112,12 +112,8 @@ func (k *Shrinker) Found() Shrunk {
 func (f Shrunk) File() (*scenario.Scenario, error) {
 	e := scenario.Expect{Outcome: string(f.result.Outcome)}
 	for _, finding := range f.result.Findings {
-		name := finding.Kind
-		if scenario.CheckFinding(name) != nil { // a file cannot expect this kind of finding
-			name, _, _ = strings.Cut(name, "/")
-		}
-		if !slices.Contains(e.Findings, name) {
-			e.Findings = append(e.Findings, name)
+		if !slices.Contains(e.Findings, finding.Kind) {
+			e.Findings = append(e.Findings, finding.Kind)
 		}
 	}
 	return f.Scenario.WithGuard(f.guard, e, fmt.Sprintf("shrunk for %s; run it with: chaos run FILE --on sim --seed %d", f.kind, f.Seed))
