@@ -40,6 +40,8 @@ func TestOneLockOnSeveralKindsOfServers(t *testing.T) {
 		{"single,./my:hardened", "3", "single single 1, my-hardened hardened my 3, "},
 		{"./my:nodes=5,./my:nodes=3:hardened", "", "my my 5, my-hardened hardened my 3, "},
 		{"redisson@4.8.0", "sentinel", "redisson-4-8-0-watchdog Redisson 4.8.0 (nodes=sentinel) 3, "},
+		{"./my", "etcd", "my my 3, "},
+		{"./my:hardened", "postgres", "my-hardened hardened my 2, "},
 		{"single", "3", "single has its own nodes"},
 		{"./my", "1,4", `"4"`},
 		{"./my", "3,3", "listed twice"},

@@ -26,6 +26,7 @@ func (s Settings) requestTimeout() string {
 // advised returns the options that the documentation of the lock asks for.
 func (c *Column) advised() map[string]any {
 	switch {
+	case c.External(): // an adapter sets up its own client
 	case c.System.Elects: // gRPC sends keepalives at most each 10 s
 		return map[string]any{"request_timeout": c.settings.requestTimeout(), "keepalive": "20s"}
 	case c.IsPostgres() && c.Hardened:
