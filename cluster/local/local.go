@@ -32,6 +32,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/internal/address"
 	"lockchaos/cluster/local/links"
+	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
 	"lockchaos/internal/concurrent"
@@ -311,8 +312,10 @@ func (c *Cluster) close() error {
 		if n.Forwarder != nil {
 			n.Forwarder.Close()
 		}
-		if n.Bus != nil {
-			defer n.Bus.Free()
+		for _, p := range []*process.Port{n.Bus, n.TLS} {
+			if p != nil {
+				defer p.Free()
+			}
 		}
 		if n.Server == nil {
 			return nil

@@ -18,7 +18,7 @@ import (
 )
 
 // echo is the smallest possible service: a program, and a probe in its protocol.
-var echo = service.Service{Kind: "echo", Name: "Echo", New: service.Clustered(startEcho), Probe: probeEcho}
+var echo = service.Service{Kind: "echo", Name: "Echo", New: func(g *service.Group, node string) (service.Server, error) { return g.Member(node, startEcho) }, Probe: probeEcho}
 
 func startEcho(_ []*process.Member, _ *process.Member, _ string, port int) *exec.Cmd {
 	cmd := exec.Command(os.Args[0])

@@ -31,6 +31,46 @@ func Check(c net.Conn) error {
 	return nil
 }
 
+// AnyUserVariable opens the ports of our servers to other users, such as an adapter in a container.
+const AnyUserVariable = "LOCKCHAOS_ANY_USER"
+
+// AnyUser reports whether AnyUserVariable is set.
+func AnyUser() bool { return os.Getenv(AnyUserVariable) == "1" }
+
+// Admit is like Check, but obeys AnyUserVariable.
+func Admit(c net.Conn) error {
+	if AnyUser() {
+		return nil
+	}
+	return Check(c)
+}
+
+// CanAdmit returns an error if Admit would refuse our own user, because the system hides the owners of sockets.
+func CanAdmit() error {
+	l, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	defer l.Close()
+	c, err := net.Dial("tcp4", l.Addr().String())
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	accepted, err := l.Accept()
+	if err != nil {
+		return err
+	}
+	defer accepted.Close()
+	if err := Admit(accepted); err != nil {
+		return fmt.Errorf("%w: this system does not tell the user of a connection (%v)", ErrOpen, err)
+	}
+	return nil
+}
+
+// ErrOpen is wrapped by the error for a server that would be open to other users.
+var ErrOpen = errors.New("chaos cannot keep other users of this machine out (to admit them, set " + AnyUserVariable + "=1)")
+
 func endpoint(a net.Addr) netip.AddrPort {
 	tcp, ok := a.(*net.TCPAddr)
 	if !ok {

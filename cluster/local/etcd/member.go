@@ -10,13 +10,14 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
+	"lockchaos/internal/peer"
 )
 
 // Service is a cluster of etcd servers.
 var Service = service.Service{
 	Kind: "etcd", Name: "etcd",
 	For: "run published, --lock etcd", Install: "apt-get install etcd-server",
-	New: New, Admit: service.OwnUser, Probe: probe, Assemble: assemble,
+	New: New, Admit: peer.Admit, Probe: probe, Assemble: assemble,
 	Observe: func(t service.Target) service.Observer { return &Observer{Target: t} },
 }
 
@@ -26,10 +27,10 @@ func Command(all []*process.Member, m *process.Member, dir string, port int) *ex
 	for _, p := range all {
 		peers = append(peers, p.Name+"=http://"+p.Peer.Addr())
 	}
-	client, peer := fmt.Sprintf("http://127.0.0.1:%d", port), "http://"+m.Peer.Addr()
+	client, self := fmt.Sprintf("http://127.0.0.1:%d", port), "http://"+m.Peer.Addr()
 	return exec.Command("etcd", "--name", m.Name, "--data-dir", dir, "--logger", "zap", "--log-level", "warn",
 		"--listen-client-urls", client, "--advertise-client-urls", client,
-		"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", strings.Join(peers, ","),
+		"--listen-peer-urls", self, "--initial-advertise-peer-urls", self, "--initial-cluster", strings.Join(peers, ","),
 		"--heartbeat-interval", "20", "--election-timeout", "200") // in milliseconds; all members are on this machine
 }
 

@@ -16,13 +16,14 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
+	"lockchaos/internal/peer"
 )
 
 // Service is a cluster of NATS servers.
 var Service = service.Service{
 	Kind: "nats-server", Name: "NATS",
 	For: "run published, --lock nats", Install: "apt-get install nats-server",
-	New: newMember, Admit: service.OwnUser, Probe: probe,
+	New: newMember, Admit: peer.Admit, Probe: probe,
 	Observe: func(t service.Target) service.Observer { return &observer{Target: t} },
 }
 

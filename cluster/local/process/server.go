@@ -106,6 +106,19 @@ func (s *Server) Addr() (string, error) {
 
 func (s *Server) LogFile() string { return s.Log }
 
+// PID returns the server's process id. It is 0 while the server is down, being started, or being
+// stopped.
+func (s *Server) PID() int {
+	if !s.Mu.TryLock() {
+		return 0
+	}
+	defer s.Mu.Unlock()
+	if s.Proc == nil {
+		return 0
+	}
+	return s.Proc.Pid
+}
+
 // Pause stops the server with SIGSTOP.
 func (s *Server) Pause(ctx context.Context) (string, error) {
 	return s.Control(func() (string, error) { return s.Proc.Pause(ctx) })

@@ -75,6 +75,7 @@ type Node struct {
 	program string
 	dir     string
 	persist string
+	tlsArgs []string // see closeBus
 
 	Clock     *clock.Clock  // nil without libfaketime; a jump then shifts the TTLs
 	clockLock chan struct{} // a semaphore, held while the clock is set
@@ -103,6 +104,9 @@ func newNode(g *service.Group, name string) (service.Server, error) {
 	n.persist = cmp.Or(n.spec.Persistence, cluster.PersistNone)
 	n.Server = g.Process(name, n.command, nil)
 	n.Ready = n.ready
+	if err := n.closeBus(); err != nil {
+		return nil, err
+	}
 	if n.spec.Clock && g.Clocks.Lib != "" {
 		n.Clock = clock.New(g.Clocks, filepath.Join(n.dir, clock.File))
 	}
@@ -136,7 +140,7 @@ func (n *Node) args() []string {
 	if !before7(n.program) {
 		debug = []string{"--enable-debug-command", "local"}
 	}
-	return append(slices.Concat([]string{n.configFile()}, n.peerArgs(), n.shardArgs(), debug, files),
+	return append(slices.Concat([]string{n.configFile()}, n.peerArgs(), n.shardArgs(), n.tlsArgs, debug, files),
 		"--bind", "127.0.0.1", "--port", strconv.Itoa(n.Port.Number), "--protected-mode", "yes",
 		"--dir", n.dir,
 		"--databases", strconv.Itoa(max(1, n.spec.Databases)), "--daemonize", "no", "--loglevel", "notice", "--logfile", "",
@@ -230,17 +234,4 @@ func (n *Node) halted() bool {
 	defer n.Mu.Unlock()
 	st, err := process.StatOf(n.Proc.Pid)
 	return err == nil && st.State == "T"
-}
-
-// PID returns the node's process id. It is 0 while the node is down, being started, or being
-// stopped.
-func (n *Node) PID() int {
-	if !n.Mu.TryLock() {
-		return 0
-	}
-	defer n.Mu.Unlock()
-	if n.Proc == nil {
-		return 0
-	}
-	return n.Proc.Pid
 }

@@ -10,6 +10,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/service"
 	"lockchaos/internal/hashslot"
+	"lockchaos/internal/peer"
 )
 
 // shardID returns the id of a node in a Redis Cluster.
@@ -43,6 +44,26 @@ func (n *Node) configureShard() ([]string, error) {
 		fmt.Sprint("cluster-announce-port ", p.Announced.Port()),
 		fmt.Sprint("cluster-announce-bus-port ", p.AnnouncedBus.Port()),
 	}, os.WriteFile(filepath.Join(n.dir, "nodes.conf"), []byte(view.String()), 0o600)
+}
+
+// closeBus makes the bus of a Redis Cluster require the certificate of the run, because it has no password. Clients
+// and replicas stay on the plain port. The node announces that port for TLS, too, because replicas dial this one.
+func (n *Node) closeBus() error {
+	if n.spec.Bus == nil || peer.AnyUser() {
+		return nil
+	}
+	if !hasTLS(n.program) {
+		return fmt.Errorf("%w: %s was built without TLS, which the bus of a Redis Cluster needs", peer.ErrOpen, n.program)
+	}
+	c, err := n.group.Certify(n.spec)
+	if err != nil {
+		return err
+	}
+	n.tlsArgs = []string{
+		"--tls-cluster", "yes", "--tls-cert-file", c.File, "--tls-key-file", c.File, "--tls-ca-cert-file", c.File,
+		"--tls-port", fmt.Sprint(n.spec.TLS.Number), "--cluster-announce-tls-port", fmt.Sprint(n.spec.Announced.Port()),
+	}
+	return nil
 }
 
 // nodeTimeout returns the node's cluster-node-timeout in milliseconds.

@@ -54,6 +54,9 @@ func (s *Shards) migrate(ctx context.Context, m *slotMove) ([]string, error) {
 	}
 	slices.Sort(keys)
 	host, port, _ := net.SplitHostPort(s.clients[m.to].Options().Addr)
+	if m.to.TLS != nil { // MIGRATE uses TLS if the bus does
+		port = fmt.Sprint(m.to.TLS.Number)
+	}
 	command := []any{"MIGRATE", host, port, "", 0, migrateLimit.Milliseconds(), "AUTH", string(s.group.Login), "KEYS"}
 	for _, key := range keys {
 		command = append(command, key)

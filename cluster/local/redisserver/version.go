@@ -1,6 +1,7 @@
 package redisserver
 
 import (
+	"bytes"
 	"errors"
 	"os/exec"
 	"regexp"
@@ -27,6 +28,12 @@ func before7(program string) bool {
 		olderThan7.Store(program, old)
 	}
 	return old.(bool)
+}
+
+// hasTLS reports whether a program was built with TLS. Only such a server asks for a certificate before it ends.
+func hasTLS(program string) bool {
+	out, _ := exec.Command(program, "--port", "0", "--tls-cluster", "yes").CombinedOutput()
+	return bytes.Contains(out, []byte("tls-cert-file"))
 }
 
 // CheckPeers returns ErrNoPeers if the installed server cannot have replicas or Sentinels in a run.

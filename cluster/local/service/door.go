@@ -3,24 +3,12 @@ package service
 import (
 	"context"
 	"net"
-	"os"
 
 	"lockchaos/cluster/local/outside"
 	"lockchaos/cluster/local/process"
 	"lockchaos/internal/incoming"
 	"lockchaos/internal/peer"
 )
-
-// AnyUserVariable lets hosts that run as another user, such as in a container, through OwnUser.
-const AnyUserVariable = "LOCKCHAOS_ANY_USER"
-
-// OwnUser returns an error for a connection from another user of the machine.
-func OwnUser(client net.Conn) error {
-	if os.Getenv(AnyUserVariable) == "1" {
-		return nil
-	}
-	return peer.Check(client)
-}
 
 // Door is a member whose clients send no password. The server itself listens where other users cannot
 // get in. The port of the member belongs to this program, which forwards only our own user.
@@ -35,6 +23,14 @@ func NewDoor(m *process.Member, enter func(context.Context) (net.Conn, error)) *
 	d := &Door{Member: m, enter: enter, shut: func() {}}
 	m.Ready = d.open
 	return d
+}
+
+// Open refuses to start the server on a system where the door cannot tell users apart.
+func (d *Door) Open(ctx context.Context) error {
+	if err := peer.CanAdmit(); err != nil {
+		return err
+	}
+	return d.Member.Open(ctx)
 }
 
 // open waits for the server, and then listens until its process ends.
@@ -74,7 +70,7 @@ func Forward(ctx context.Context, l net.Listener, enter func(context.Context) (n
 
 func forward(ctx context.Context, client net.Conn, enter func(context.Context) (net.Conn, error)) {
 	defer client.Close()
-	if _, isSocket := client.(*net.UnixConn); !isSocket && OwnUser(client) != nil { // its directory protects a socket
+	if _, isSocket := client.(*net.UnixConn); !isSocket && peer.Admit(client) != nil { // its directory protects a socket
 		return
 	}
 	if server, err := enter(ctx); err == nil {

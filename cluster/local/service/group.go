@@ -30,6 +30,8 @@ type Group struct {
 	Members []*process.Member // the servers that Member has returned
 	// Via returns the address of the link from one node to another. It works from Join and Assemble on.
 	Via func(from, to string) (string, error)
+
+	certificate *Certificate // nil before the first call of Certify
 }
 
 // Node is a node of the run.
@@ -44,6 +46,8 @@ type Node struct {
 	// AnnouncedBus is like Announced, for the bus of a Redis Cluster. It leads to the port Bus.
 	AnnouncedBus netip.AddrPort
 	Bus          *process.Port
+	// TLS is the port for clients that have the Certificate of the run. It is nil if the server has none.
+	TLS *process.Port
 }
 
 // Addr returns the address of the node itself, not of a link to it. A restart does not change it.
@@ -99,7 +103,8 @@ func (g *Group) Process(node string, command func(port int) *exec.Cmd, ready Pro
 // Clients connect to port.
 type MemberCommand func(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd
 
-// Member adds a server to Members, and returns it.
+// Member adds a server to Members, and returns it. The server must not tell clients its own address,
+// because a direct connection bypasses network faults.
 func (g *Group) Member(node string, command MemberCommand) (*process.Member, error) {
 	peer, err := process.ReservePort(0)
 	if err != nil {
@@ -124,10 +129,4 @@ func listens(ctx context.Context, _ wire.Login, from, addr string) error {
 		return err
 	}
 	return c.Close()
-}
-
-// Clustered returns Service.New for servers that form one cluster. They must not tell clients their
-// own addresses, because a direct connection bypasses network faults.
-func Clustered(command MemberCommand) func(*Group, string) (Server, error) {
-	return func(g *Group, node string) (Server, error) { return g.Member(node, command) }
 }

@@ -26,11 +26,11 @@ type Service struct {
 	// Find returns the path of the server's program, or "" if it is missing. If Find is nil, Kind
 	// is the name of a program in PATH.
 	Find func() string
-	// New returns the server of a node, without starting it. Most services use Clustered.
+	// New returns the server of a node, without starting it. Most services use Group.Member.
 	New func(g *Group, node string) (Server, error)
 	// Probe checks that a server answers. Network faults use it to prove their effect.
 	Probe Probe
-	// Admit lets a link refuse a client. A service with a Door sets OwnUser, because a link connects as
+	// Admit lets a link refuse a client. A service with a Door sets peer.Admit, because a link connects as
 	// our user.
 	Admit func(client net.Conn) error
 	// Commands means that the servers speak the Redis protocol. Links can then match commands, and

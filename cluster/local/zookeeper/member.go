@@ -4,9 +4,11 @@ package zookeeper
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,19 +18,20 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/service"
 	"lockchaos/cluster/local/wire"
+	"lockchaos/internal/peer"
 )
 
 // Service is a cluster of ZooKeeper servers.
 var Service = service.Service{
 	Kind: "zookeeper", Name: "ZooKeeper",
 	For: "run published, --lock go-zookeeper", Install: "apt-get install libzookeeper-java default-jre-headless",
-	Find: find, New: service.Clustered(command), Probe: probe,
+	Find: find, New: newMember, Admit: peer.Admit, Probe: probe,
 	Observe: func(t service.Target) service.Observer { return &observer{Target: t} },
 }
 
-// jars are the files of Debian's package libzookeeper-java, and a library that logs to the standard
-// error.
-const jars = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
+// jars are the files of Debian's package libzookeeper-java, a part of Netty that TLS needs and the package
+// does not list, and a library that logs to the standard error.
+const jars = "/usr/share/java/zookeeper.jar:/usr/share/java/netty-codec.jar:/usr/share/java/slf4j-simple.jar"
 
 // find returns the path of a file whose name contains ZooKeeper's version, or "" if ZooKeeper or
 // Java is missing.
@@ -49,11 +52,49 @@ maxSessionTimeout=86400000
 maxClientCnxns=0
 clientPortListenBacklog=4096
 admin.enableServer=false
-clientPortAddress=127.0.0.1
 `
 
-func command(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd {
-	config := settings + fmt.Sprintf("dataDir=%s\nclientPort=%d\n", dir, port)
+// closedPorts makes the ports for clients, followers and elections require the certificate in a file.
+const closedPorts = `secureClientPortAddress=127.0.0.1
+secureClientPort=%[1]d
+serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+ssl.clientAuth=need
+ssl.keyStore.location=%[2]s
+ssl.trustStore.location=%[2]s
+sslQuorum=true
+ssl.quorum.clientAuth=need
+ssl.quorum.keyStore.location=%[2]s
+ssl.quorum.trustStore.location=%[2]s
+`
+
+// newMember returns a member that requires the certificate of the run. Its door shows that for hosts.
+func newMember(g *service.Group, node string) (service.Server, error) {
+	if peer.AnyUser() {
+		return g.Member(node, func(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd {
+			return command(all, m, dir, fmt.Sprintf("clientPortAddress=127.0.0.1\nclientPort=%d\n", port))
+		})
+	}
+	if jar := find(); strings.HasPrefix(filepath.Base(jar), "zookeeper-3.4.") {
+		return nil, fmt.Errorf("%w: %s has no TLS, which came with ZooKeeper 3.5.5", peer.ErrOpen, jar)
+	}
+	n := g.Find(node)
+	certificate, err := g.Certify(n)
+	if err != nil {
+		return nil, err
+	}
+	m, err := g.Member(node, func(all []*process.Member, m *process.Member, dir string, _ int) *exec.Cmd {
+		return command(all, m, dir, fmt.Sprintf(closedPorts, n.TLS.Number, certificate.File))
+	})
+	if err != nil {
+		return nil, err
+	}
+	return service.NewDoor(m, func(ctx context.Context) (net.Conn, error) {
+		return (&tls.Dialer{Config: certificate.Client}).DialContext(ctx, "tcp4", n.TLS.Addr())
+	}), nil
+}
+
+func command(all []*process.Member, m *process.Member, dir, ports string) *exec.Cmd {
+	config := settings + ports + "dataDir=" + dir + "\n"
 	for i, p := range all {
 		config += fmt.Sprintf("server.%d=127.0.0.1:%d:%d\n", i+1, p.Peer.Number, p.Election.Number)
 	}

@@ -14,6 +14,7 @@ import (
 	"lockchaos/history"
 	"lockchaos/internal/lazy"
 	"lockchaos/report/clean"
+	"lockchaos/internal/peer"
 	"lockchaos/results"
 	"lockchaos/runner"
 )
@@ -46,7 +47,7 @@ func Usage(err error) error { return With(results.ExitUsage, err) }
 // or adapter remains an error of the user.
 func Harness(err error) error {
 	var setting *process.SettingError
-	if errors.As(err, &setting) || errors.Is(err, remote.ErrToken) || errors.Is(err, runner.ErrCommand) {
+	if errors.As(err, &setting) || errors.Is(err, remote.ErrToken) || errors.Is(err, peer.ErrOpen) || errors.Is(err, runner.ErrCommand) {
 		return Usage(err)
 	}
 	return With(results.ExitHarness, err)
