@@ -17,10 +17,11 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local"
 	"lockchaos/cluster/local/outside"
+	"lockchaos/internal/peer"
 	"lockchaos/internal/secret"
 )
 
-// Agent supervises one node for a runner that has the token.
+// Agent supervises one node for a runner that has the token. Without a token, it serves only its own user.
 type Agent struct {
 	machine *local.Machine
 	token   secret.Token
@@ -65,6 +66,11 @@ func (a *Agent) Serve(ctx context.Context, addr string, listening func(addr stri
 	if err := a.token.MayListen(addr); err != nil {
 		return err
 	}
+	if a.token.Absent() {
+		if err := peer.CanAdmit(); err != nil {
+			return fmt.Errorf("the agent has no token, and %w", err)
+		}
+	}
 	ln, err := (&net.ListenConfig{KeepAliveConfig: keepAlive}).Listen(ctx, "tcp", addr)
 	if err != nil {
 		return fmt.Errorf("cannot listen: %w", err)
@@ -106,7 +112,12 @@ func (a *Agent) handler(ctx context.Context, s *newcomers) http.Handler {
 			refuse(w, http.StatusUnauthorized, ErrToken)
 			return
 		}
-		s.admit(r)
+		if a.token.Absent() && peer.Admit(connOf(r)) != nil {
+			w.Header().Set("Connection", "close")
+			refuse(w, http.StatusUnauthorized, errStranger)
+			return
+		}
+		s.forget(connOf(r))
 		switch {
 		case r.Header.Get(headerVersion) != wireVersion:
 			refuse(w, http.StatusBadRequest, fmt.Errorf("the client uses protocol %q, this agent %q: use the same version of chaos on all machines",

@@ -45,7 +45,9 @@ const testToken = "a-token-for-tests-only"
 var token = secret.New(testToken)
 
 // agent starts an agent. It returns the agent's address, and a function that stops the agent.
-func agent(t *testing.T) (addr string, end func()) {
+func agent(t *testing.T) (addr string, end func()) { return agentWith(t, token) }
+
+func agentWith(t *testing.T, token secret.Token) (addr string, end func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background()) // t.Context ends too early: before the cleanups
 	at, done := make(chan string, 1), make(chan error, 1)

@@ -40,12 +40,8 @@ func (s *newcomers) connState(c net.Conn, state http.ConnState) {
 	}
 }
 
-// admit is called for a request with the token.
-func (s *newcomers) admit(r *http.Request) {
-	if c, ok := r.Context().Value(connKey{}).(net.Conn); ok {
-		s.forget(c)
-	}
-}
+// connOf returns the connection of a request.
+func connOf(r *http.Request) net.Conn { return r.Context().Value(connKey{}).(net.Conn) }
 
 func (s *newcomers) forget(c net.Conn) {
 	s.mu.Lock()

@@ -135,6 +135,8 @@ type answer struct {
 // ErrToken means that the agent answered, but does not accept the token.
 var ErrToken = errors.New("the token is missing or wrong")
 
+var errStranger = fmt.Errorf("%w: an agent without a token admits only its own user; give both sides a token with --token-file", ErrToken)
+
 // err returns the error of an answer, or nil.
 func (a answer) err() error {
 	switch {
@@ -144,6 +146,8 @@ func (a answer) err() error {
 		return idleError(a.Error)
 	case a.Error == ErrToken.Error():
 		return ErrToken
+	case a.Error == errStranger.Error():
+		return errStranger
 	}
 	return errors.New(a.Error)
 }
