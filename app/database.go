@@ -1,15 +1,12 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"net"
 	"net/url"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -72,15 +69,12 @@ func (lab *Lab) openPostgres(text, listen string, private bool) error {
 	}
 	u.Host = net.JoinHostPort(settings.Host, strconv.Itoa(int(settings.Port)))
 	db := &databaseFront{settings: settings, private: private, used: &sync.Map{}}
-	config := pgwire.Config{Server: u.Host, Settings: &settings.Config, Listen: withLoopback(listen), Connect: func(client net.Addr) pgwire.Session {
+	config := pgwire.Config{Server: u.Host, Settings: &settings.Config, Listen: withLoopback(listen), Admit: lab.admit, Connect: func(client net.Addr) pgwire.Session {
 		t := lab.current.Load()
 		db.visited.Store(true)
 		return &sqlConn{observer: t, from: t.newSender(client), writers: db.knownWriters()}
 	}}
 	config.Database = func(name string) { db.used.Store(name, true) }
-	if lendsIdentity(u, settings) {
-		config.Admit = lab.admit
-	}
 	kept := slices.DeleteFunc(strings.Split(u.RawQuery, "&"), func(pair string) bool {
 		name, _, _ := strings.Cut(pair, "=")
 		return name == "" || forProxyOnly(name)
@@ -96,15 +90,6 @@ func (lab *Lab) openPostgres(text, listen string, private bool) error {
 	db.forwarder, db.proxy = forwarder{p.Addr(), *u}, p
 	lab.database = db
 	return nil
-}
-
-// lendsIdentity reports whether the server may take each client of the proxy for our user, because
-// of a Unix socket or a client certificate.
-func lendsIdentity(u *url.URL, settings *pgx.ConnConfig) bool {
-	home, _ := os.UserHomeDir() // without a home, there is no default certificate
-	_, err := os.Stat(filepath.Join(home, ".postgresql", "postgresql.crt"))
-	certificate := err == nil || cmp.Or(u.Query().Get("sslcert"), u.Query().Get("service"), os.Getenv("PGSSLCERT"), os.Getenv("PGSERVICE")) != ""
-	return filepath.IsAbs(settings.Host) || settings.TLSConfig != nil && certificate
 }
 
 // in calls do with a connection to a database of the server itself.

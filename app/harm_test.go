@@ -158,15 +158,30 @@ func TestOwnServerIsNotReset(t *testing.T) {
 func TestStrangerAtProxy(t *testing.T) {
 	t.Parallel()
 	testtier.Needs(t, testtier.Root)
-	for anyUser, want := range map[bool]string{false: "--any-user", true: "+PONG"} {
-		conn, err := redistest.DialAsStranger(openLab(t, Servers{AnyUser: anyUser}).redis[0].addr)
-		if err != nil {
-			t.Fatal(err)
+	open := redistest.Start(t).Addr // it has no password
+	for _, c := range []struct {
+		servers Servers
+		want    string
+	}{
+		{Servers{}, "--any-user"},
+		{Servers{AnyUser: true}, "+PONG"},
+		{Servers{Redis: []string{open}, Postgres: open}, "--any-user"},
+	} {
+		lab := openLab(t, c.servers)
+		requests := map[string]string{lab.redis[0].addr: "PING\r\nQUIT\r\n"}
+		if !c.servers.AnyUser {
+			requests[lab.database.addr] = "\x00\x00\x00\x10\x00\x03\x00\x00user\x00a\x00\x00" // a start-up message
 		}
-		defer conn.Close()
-		io.WriteString(conn, "PING\r\nQUIT\r\n")
-		if got, err := io.ReadAll(conn); err != nil || !strings.Contains(string(got), want) { // a reset can destroy the message
-			t.Errorf("%q, %v; want %s", got, err, want)
+		for addr, request := range requests {
+			conn, err := redistest.DialAsStranger(addr)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			io.WriteString(conn, request)
+			if got, err := io.ReadAll(conn); err != nil || !strings.Contains(string(got), c.want) { // a reset can destroy the message
+				t.Errorf("%+v: %q, %v; want %s", c.servers, got, err, c.want)
+			}
 		}
 	}
 }

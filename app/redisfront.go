@@ -154,12 +154,10 @@ func (lab *Lab) serveRedis(f *redisFront) (err error) {
 
 // follow returns the connection that a client uses instead of far.
 func (lab *Lab) follow(f *redisFront, near, far net.Conn) net.Conn {
-	if f.private || f.options.Network == "unix" {
-		if err := lab.admit(near); err != nil {
-			refuse(near, err)
-			_ = far.Close()
-			return far
-		}
+	if err := lab.admit(near); err != nil {
+		refuse(near, err)
+		_ = far.Close()
+		return far
 	}
 	o := lab.current.Load()
 	if o.user.isDown() {

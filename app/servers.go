@@ -36,7 +36,7 @@ type Servers struct {
 	Names   Names
 	// Owned allows servers on other machines that a Sentinel or a cluster names.
 	Owned bool
-	// AnyUser lets the proxies log in for other users of this machine, too.
+	// AnyUser lets the proxies serve other users of this machine, too.
 	AnyUser bool
 }
 
@@ -108,7 +108,7 @@ func isLoopback(host string) bool {
 	return err == nil && !slices.ContainsFunc(addrs, func(a string) bool { return !net.ParseIP(a).IsLoopback() })
 }
 
-// admit decides whether a proxy may log in for a client. On loopback, the client must belong to our
+// admit decides whether a proxy serves a client. On loopback, the client must belong to our
 // user or to the command. Containers come through other addresses, and their user is unknown.
 func (lab *Lab) admit(client net.Conn) error {
 	if lab.servers.AnyUser || !client.LocalAddr().(*net.TCPAddr).IP.IsLoopback() {
