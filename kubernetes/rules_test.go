@@ -17,7 +17,7 @@ import (
 var rules = []func(*set) []string{
 	selectors, names, volumes, paths, ports, variables, // references exist
 	network, hardened, images, values, batch, // values are safe and correct
-	clusterFile, tokens,
+	clusterFile, tokens, together,
 }
 
 // agentPort is the port on which agents listen.
@@ -119,6 +119,23 @@ func volumes(s *set) []string {
 		}
 		for v := range unused {
 			bad.add("%s: volume %s is not mounted", p.owner, v)
+		}
+	}
+	return bad
+}
+
+// together checks that the pods with a claim, and only these, must run on one machine. Each must match its own rule,
+// or the first one would never start.
+func together(s *set) []string {
+	var bad problemList
+	for _, p := range s.pods {
+		hasClaim := slices.ContainsFunc(p.spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil })
+		a := p.spec.Affinity
+		stays := a != nil && a.PodAffinity != nil && slices.ContainsFunc(a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution, func(t corev1.PodAffinityTerm) bool {
+			return t.TopologyKey == corev1.LabelHostname && exactly(t.LabelSelector, map[string]string{"lockchaos/volume": "results"}) && p.selected(t.LabelSelector)
+		})
+		if stays != hasClaim {
+			bad.add("%s: it has a claim: %t, but an affinity for the machine of the volume: %t", p.owner, hasClaim, stays)
 		}
 	}
 	return bad

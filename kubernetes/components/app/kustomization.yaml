@@ -12,3 +12,26 @@ labels:
   - pairs:
       app.kubernetes.io/name: lockchaos
     includeTemplates: true
+# The volume from storage can be used on one machine at a time, so its pods stay together.
+# With storage-shared, delete these patches.
+patches:
+  - target: {kind: Job|Deployment}
+    patch: |
+      - op: add
+        path: /spec/template/spec/affinity
+        value:
+          podAffinity:
+            requiredDuringSchedulingIgnoredDuringExecution:
+              - topologyKey: kubernetes.io/hostname
+                labelSelector: {matchLabels: {lockchaos/volume: results}}
+      - {op: add, path: /spec/template/metadata/labels/lockchaos~1volume, value: results}
+  - target: {kind: CronJob}
+    patch: |
+      - op: add
+        path: /spec/jobTemplate/spec/template/spec/affinity
+        value:
+          podAffinity:
+            requiredDuringSchedulingIgnoredDuringExecution:
+              - topologyKey: kubernetes.io/hostname
+                labelSelector: {matchLabels: {lockchaos/volume: results}}
+      - {op: add, path: /spec/jobTemplate/spec/template/metadata/labels/lockchaos~1volume, value: results}
