@@ -89,6 +89,9 @@ type watch struct {
 
 	harness      time.Duration // waits that are not recorded yet
 	hosts, nodes map[string]*wait
+
+	wallAhead func() time.Duration // how far the wall clock has moved against the monotonic clock
+	ahead     time.Duration        // its last result
 }
 
 // wait holds the total time that one process has waited for a processor, at two moments.
@@ -103,7 +106,7 @@ const ticksPerRead = 4
 func newWatch(rec *history.Recorder, c any, ttl time.Duration) *watch {
 	return &watch{
 		rec: rec, cluster: c, tick: min(max(ttl/20, time.Millisecond), 50*time.Millisecond), minStall: tolerance.Of(tolerance.Run{TTL: ttl}).LeastStall,
-		hosts: map[string]*wait{}, nodes: map[string]*wait{},
+		hosts: map[string]*wait{}, nodes: map[string]*wait{}, wallAhead: wallClock(),
 	}
 }
 
@@ -111,6 +114,13 @@ func newWatch(rec *history.Recorder, c any, ttl time.Duration) *watch {
 // or ports, or if a server dies without a fault. The run then proves nothing, and a shortage event says so.
 func (w *watch) run(ctx context.Context) error {
 	err := w.loop(ctx)
+	if c, ok := w.cluster.(interface {
+		ClockSteps() map[string]time.Duration
+	}); ok {
+		for node, step := range c.ClockSteps() {
+			w.noteStep(node, step)
+		}
+	}
 	if err != nil {
 		w.rec.Add(history.Event{Kind: history.Shortage, Text: err.Error()})
 	}
@@ -147,10 +157,13 @@ func (w *watch) loop(ctx context.Context) error {
 	}
 }
 
-// check checks that the machine has files left and that no server has died. It then reads how long the processes waited.
+// check checks the clock, that the machine has files left and that no server has died. It then reads how long the processes waited.
 // This is normally fast. If it takes longer than a tick, the harness itself had to wait.
 func (w *watch) check() error {
 	start := time.Now()
+	ahead := w.wallAhead()
+	w.noteStep("this machine", ahead-w.ahead)
+	w.ahead = ahead
 	if err := canOpenFile(); err != nil {
 		return err
 	}
@@ -164,6 +177,30 @@ func (w *watch) check() error {
 		w.harness += took
 	}
 	return err
+}
+
+// wallClock returns a function for watch.wallAhead. It takes the median of three readings, because a thread can lose
+// its processor between the two clocks of one reading.
+func wallClock() func() time.Duration {
+	start := time.Now()
+	read := func() time.Duration {
+		var all [3]time.Duration
+		for i := range all {
+			now := time.Now()
+			all[i] = now.Round(0).Sub(start.Round(0)) - now.Sub(start)
+		}
+		slices.Sort(all[:])
+		return all[1]
+	}
+	first := read()
+	return func() time.Duration { return read() - first }
+}
+
+// noteStep records a step of a clock, for example by NTP. Leases then end at the wrong time, so the run proves nothing.
+func (w *watch) noteStep(of string, step time.Duration) {
+	if step.Abs() > tolerance.ClockStep {
+		w.rec.Add(history.Event{Kind: history.Shortage, Text: fmt.Sprintf("the clock of %s jumped by %s, and no fault of chaos did that", of, step.Round(time.Millisecond))})
+	}
 }
 
 // canOpenFile checks that one more file can be opened. If not, links cannot accept connections.

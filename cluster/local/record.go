@@ -112,3 +112,14 @@ func (c *Cluster) SettingClock(node string, rate float64, set func() (string, er
 	}
 	return set()
 }
+
+// ClockSteps returns the first step of each clock on another machine that no fault has caused, by node.
+func (c *Cluster) ClockSteps() map[string]time.Duration {
+	steps := map[string]time.Duration{}
+	for node, o := range c.observers {
+		if o, ok := o.(service.Follower); ok {
+			steps[node] = o.ClockStep()
+		}
+	}
+	return steps
+}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	goredislib "github.com/redis/go-redis/v9"
+
+	"lockchaos/internal/tolerance"
 )
 
 const (
@@ -21,10 +23,12 @@ const (
 	maxRepeats  = 10
 	// checkPeriod is how long the clock counts as unchanged after a reading.
 	checkPeriod = 100 * time.Millisecond
+	// Without a step, two clocks drift apart by less than the time divided by drift.
+	drift = 1000
 )
 
 // Distant is the clock of a server on another machine. Now calculates the time from the best reading.
-// It checks that reading after checkPeriod, because NTP may step the clock. While the clock is being set, each
+// It checks that reading after checkPeriod, because NTP may step the clock: see Step. While the clock is being set, each
 // call of Now reads it. The result may be ahead of the clock by the duration of the query, but never
 // behind it. So a lease may be recorded as shorter than it is, but never as longer.
 type Distant struct {
@@ -38,6 +42,8 @@ type Distant struct {
 	repeats int           // how often the clock was read again
 	rate    float64
 	setting bool
+	isKnown bool          // no fault has changed the clock since the last reading
+	step    time.Duration // the first step that no fault has caused
 }
 
 // NewDistant returns the clock of the server that client connects to.
@@ -79,11 +85,15 @@ func (d *Distant) read(most int) {
 			return
 		}
 		took := time.Since(asked)
-		stepped := shown.After(d.at(asked.Add(took))) || shown.Before(d.at(asked.Add(-d.took)))
-		if stepped || took < d.took {
+		step := max(0, shown.Sub(d.at(asked.Add(took)))) + min(0, shown.Sub(d.at(asked.Add(-d.took))))
+		if d.isKnown && d.step == 0 && step.Abs() > tolerance.ClockStep+asked.Sub(d.asked)/drift {
+			d.step = step
+		}
+		d.isKnown = !d.setting
+		if step != 0 || took < d.took {
 			d.took, d.shown, d.asked = took, shown, asked
 		}
-		if stepped {
+		if step != 0 {
 			most = readings
 		}
 		if d.took < fastReading {
@@ -97,10 +107,25 @@ func (d *Distant) read(most int) {
 func (d *Distant) Set(setting bool, rate float64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.setting = setting
+	d.setting, d.isKnown = setting, false
 	if rate != 0 {
 		d.rate = rate
 	}
 	d.took, d.repeats = readLimit, 0
 	d.read(readings)
+}
+
+// Forget is called before the server starts again, which may change its clock.
+func (d *Distant) Forget() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.isKnown = false
+}
+
+// Step reads the clock once more. It returns the first step that no fault has caused, or 0.
+func (d *Distant) Step() time.Duration {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.read(1)
+	return d.step
 }

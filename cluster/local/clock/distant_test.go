@@ -45,3 +45,25 @@ func TestDistantFollowsStep(t *testing.T) {
 		}
 	}
 }
+
+// Only a step that no fault has caused is reported, even if nobody asks for the time after it.
+func TestDistantReportsStep(t *testing.T) {
+	var ahead time.Duration
+	d := NewDistant(redistest.Between(t, "", func(_ context.Context, cmd redis.Cmder, _ redis.ProcessHook) error {
+		cmd.(*redis.TimeCmd).SetVal(time.Now().Round(0).Add(ahead))
+		return nil
+	}))
+	d.Now()
+	d.Set(true, 0)
+	ahead = time.Hour
+	d.Set(false, 0)
+	d.Forget()
+	ahead = 0
+	if step := d.Step(); step != 0 {
+		t.Errorf("faults count as a step of %s", step)
+	}
+	ahead = time.Hour
+	if step := d.Step(); step.Round(time.Hour) != ahead {
+		t.Errorf("the step is %s, want %s", step, ahead)
+	}
+}

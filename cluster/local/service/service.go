@@ -124,6 +124,7 @@ type Follower interface {
 	links.Observer
 	Starting(ctx context.Context, start func() (string, error)) (string, error)
 	SettingClock(rate float64, set func() (string, error)) (string, error)
+	ClockStep() time.Duration
 	Evicting(now bool)
 	Settle(wait time.Duration)
 }

@@ -252,6 +252,9 @@ func (o *Observer) drop() {
 func (o *Observer) Starting(ctx context.Context, start func() (string, error)) (string, error) {
 	o.reachable.Lock()
 	defer o.reachable.Unlock()
+	if o.far != nil {
+		o.far.Forget()
+	}
 	proof, err := start()
 	if err == nil {
 		err = o.await(ctx)
@@ -274,6 +277,14 @@ func (o *Observer) SettingClock(rate float64, set func() (string, error)) (strin
 	}
 	o.server.Shifting(false)
 	return proof, err
+}
+
+// ClockStep returns the first step of a distant server's clock that no fault has caused, or 0.
+func (o *Observer) ClockStep() time.Duration {
+	if o.far == nil {
+		return 0
+	}
+	return o.far.Step()
 }
 
 // Evicting is called with true before the server's memory is limited, and with false after that.
