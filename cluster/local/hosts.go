@@ -39,9 +39,8 @@ type hostProc struct {
 	// limitError is set if the host was ended because it exceeded a limit.
 	limitError atomic.Pointer[error]
 
-	hasChildren bool // it may have child processes, listed in family
-	family      processList
-	threads     map[int]*processList // of each of its processes
+	hasChildren bool // it may have child processes
+	threads     threadWaits
 
 	clock   *hostClock // see spawnOnClock
 	noClock error
@@ -179,7 +178,6 @@ func (c *Cluster) spawnHost(
 	cmd.Dir, cmd.Env = spec.Dir, append(process.Environment(c.machine.work.Dir), spec.Env...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = inRead, outWrite, log
 	h := &hostProc{name: spec.Name, log: log.Name(), from: from, done: make(chan struct{}), hasChildren: len(spec.Command) > 0}
-	h.threads = map[int]*processList{}
 	var p *process.Process
 	if spec.Clock {
 		p, err = c.spawnOnClock(h, cmd)

@@ -50,7 +50,7 @@ type Cluster struct {
 	login   wire.Login
 
 	clients   wire.Clients
-	families  map[string]*processList     // the processes of each server; used only by Waited
+	families  map[string]*family          // by node; used only by Waited
 	observers map[string]service.Observer // by node; not changed after Record
 
 	// These fields do not change after Up.
@@ -87,7 +87,7 @@ func (m *Machine) Up(ctx context.Context, spec cluster.Spec) (*Cluster, error) {
 func newCluster(m *Machine, spec cluster.Spec, out Outside) *Cluster {
 	return &Cluster{
 		machine: m, spec: spec, outside: out, login: wire.Login(spec.Password), clients: wire.Clients{Login: wire.Login(spec.Password)},
-		families: map[string]*processList{}, observers: map[string]service.Observer{}, links: map[pair]*links.Link{},
+		families: map[string]*family{}, observers: map[string]service.Observer{}, links: map[pair]*links.Link{},
 		peerListeners: map[string]*peerListener{}, hosts: map[string]*hostProc{}, api: links.NewAPI(spec.Password),
 	}
 }

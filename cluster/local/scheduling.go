@@ -14,6 +14,8 @@ import (
 
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/process"
+	"lockchaos/cluster/local/redisserver"
+	"lockchaos/cluster/local/service"
 )
 
 var _ cluster.Scheduling = (*Cluster)(nil)
@@ -21,8 +23,7 @@ var _ cluster.Scheduling = (*Cluster)(nil)
 // Waited returns how long hosts and nodes have waited for a processor.
 //
 // For a Redis server, only the first thread counts, because it answers. If a server has one process
-// for each connection, all processes count. For a host, only the thread with the longest wait
-// counts, because its threads wait at the same time.
+// for each connection, all processes count. For other servers and for hosts, see threadWaits.
 //
 // Waited also returns an error if a link had too few files, ports or memory.
 func (c *Cluster) Waited() (cluster.Waits, error) {
@@ -32,7 +33,7 @@ func (c *Cluster) Waited() (cluster.Waits, error) {
 	c.mu.Unlock()
 	var all error
 	for _, h := range hosts {
-		d, err := h.waited()
+		d, err := h.threads.read(h.processes)
 		w.Hosts[h.name], all = d, errors.Join(all, err)
 	}
 	for _, l := range c.links {
@@ -41,12 +42,13 @@ func (c *Cluster) Waited() (cluster.Waits, error) {
 	for _, n := range c.group.Nodes {
 		var pids []int
 		switch s := n.Server.(type) {
-		case interface{ PID() int }:
-			if pid := s.PID(); pid != 0 {
-				pids = []int{pid}
-			}
+		case *redisserver.Node:
+			pids = s.PIDs()
+		case service.Threaded:
+			d, err := c.families[n.Name].threads.read(func() ([]int, error) { return s.PIDs(), nil })
+			w.Nodes[n.Name], all = d, errors.Join(all, err)
 		case interface{ Processes() ([]int, error) }:
-			list, err := c.families[n.Name].list(s.Processes)
+			list, err := c.families[n.Name].processes.list(s.Processes)
 			pids, all = list, errors.Join(all, err)
 		}
 		for _, pid := range pids {
@@ -70,7 +72,16 @@ func (c *Cluster) DeadServer() error {
 	return nil
 }
 
-// processList is the list of processes of one server or host. It may be up to a second old.
+// fresh is how long a list of processes or threads is used.
+const fresh = time.Second
+
+// family holds what Waited knows about the processes of one server.
+type family struct {
+	processes processList
+	threads   threadWaits
+}
+
+// processList is the list of processes of one server.
 type processList struct {
 	pids   []int
 	listed time.Time
@@ -78,7 +89,6 @@ type processList struct {
 
 // list returns the processes. It does not call find each time, because find takes a millisecond.
 func (f *processList) list(find func() ([]int, error)) ([]int, error) {
-	const fresh = time.Second
 	if time.Since(f.listed) <= fresh {
 		return f.pids, nil
 	}
@@ -90,37 +100,55 @@ func (f *processList) list(find func() ([]int, error)) ([]int, error) {
 	return pids, nil
 }
 
-// waited returns the longest wait of a thread in the host, or in the processes that it has started.
-func (h *hostProc) waited() (time.Duration, error) {
-	most, err := h.longestWait(h.proc.Pid)
-	if !h.hasChildren || err != nil {
-		return most, err
+// processes returns the host, and the processes that it has started.
+func (h *hostProc) processes() ([]int, error) {
+	if h.hasChildren {
+		return process.GroupOf(h.proc.Pid)
 	}
-	pids, err := h.family.list(func() ([]int, error) { return process.GroupOf(h.proc.Pid) })
-	for _, pid := range pids {
-		if pid != h.proc.Pid && err == nil {
-			var d time.Duration
-			d, err = h.longestWait(pid)
-			most = max(most, d)
-		}
-	}
-	return most, err
+	return []int{h.proc.Pid}, nil
 }
 
-// longestWait finds a new thread within a second, and its wait then counts from its start.
-func (h *hostProc) longestWait(pid int) (most time.Duration, err error) {
-	if h.threads[pid] == nil {
-		h.threads[pid] = new(processList)
-	}
-	threads, err := h.threads[pid].list(func() ([]int, error) { return threadsOf(pid) })
-	for _, thread := range threads {
-		d, err := runDelay(fmt.Sprintf("/proc/%d/task/%d/schedstat", pid, thread))
-		if err != nil {
+// threadWaits measures the wait of a program with several threads. They wait at the same time, so only the longest
+// wait of each period counts. Without periods, a thread that waited much at the start would hide all later waits.
+type threadWaits struct {
+	earlier, longest time.Duration // of all earlier periods, and of this one
+	began            time.Time
+	before           map[int]map[int]time.Duration // by process and thread: the wait before this period
+}
+
+// read returns the wait so far. It calls find once in each period.
+func (w *threadWaits) read(find func() ([]int, error)) (time.Duration, error) {
+	isOver := time.Since(w.began) > fresh
+	pids := slices.Collect(maps.Keys(w.before))
+	var err error
+	if isOver {
+		if pids, err = find(); err != nil {
 			return 0, err
 		}
-		most = max(most, d)
 	}
-	return most, err
+	now := map[int]map[int]time.Duration{}
+	for _, pid := range pids {
+		before, isKnown := w.before[pid] // the start of a new process delays no reply
+		threads := slices.Collect(maps.Keys(before))
+		if isOver {
+			if threads, err = threadsOf(pid); err != nil {
+				return 0, err
+			}
+		}
+		now[pid] = map[int]time.Duration{}
+		for _, thread := range threads {
+			if now[pid][thread], err = runDelay(fmt.Sprintf("/proc/%d/task/%d/schedstat", pid, thread)); err != nil {
+				return 0, err
+			}
+			if isKnown {
+				w.longest = max(w.longest, now[pid][thread]-before[thread])
+			}
+		}
+	}
+	if isOver {
+		*w = threadWaits{earlier: w.earlier + w.longest, began: time.Now(), before: now}
+	}
+	return w.earlier + w.longest, nil
 }
 
 func threadsOf(pid int) (threads []int, err error) {

@@ -10,8 +10,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"lockchaos/cluster"
 	"lockchaos/cluster/local/process"
 	"lockchaos/internal/stalltest"
+	"lockchaos/internal/testtier"
 )
 
 // Two busy processes on one processor must wait for each other. A stopped or sleeping process does
@@ -50,8 +52,9 @@ func TestWaitForProcessor(t *testing.T) {
 		return first.State == "S" && second.State == "T"
 	})
 	a, b := start(busy...), start(busy...)
+	waits := map[int]*threadWaits{sleeping: {}, stopped: {}, a: {}, b: {}}
 	waited := func(pid int) time.Duration {
-		d, err := (&hostProc{threads: map[int]*processList{}}).longestWait(pid)
+		d, err := waits[pid].read(func() ([]int, error) { return []int{pid}, nil })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -65,4 +68,18 @@ func TestWaitForProcessor(t *testing.T) {
 	if d := waited(sleeping) + waited(stopped) - idle; d > 5*time.Millisecond {
 		t.Errorf("a process that sleeps and one that is stopped waited %s", d)
 	}
+}
+
+// The waits of a server with many threads are measured, too. Otherwise its lock would be blamed for a late reply.
+func TestWaitsOfMembers(t *testing.T) {
+	t.Parallel()
+	testtier.In(t, testtier.CI)
+	c := up(t, cluster.Spec{Nodes: threeNodes("nats-server")})
+	stalltest.Until(t, "each member has waited for a processor", func() bool {
+		w, err := c.Waited()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return min(w.Nodes["n1"], w.Nodes["n2"], w.Nodes["n3"]) > 0
+	})
 }

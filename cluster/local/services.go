@@ -40,7 +40,7 @@ func (c *Cluster) upServers(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		n.Server, c.families[n.Name] = s, &processList{}
+		n.Server, c.families[n.Name] = s, &family{}
 		list = append(list, s)
 	}
 	return each(list, func(s service.Server) error { return s.Open(ctx) })

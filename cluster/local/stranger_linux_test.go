@@ -21,6 +21,7 @@ import (
 	"lockchaos/cluster"
 	"lockchaos/cluster/local/process"
 	"lockchaos/cluster/local/redisserver"
+	"lockchaos/cluster/local/service"
 	"lockchaos/internal/peer"
 	"lockchaos/internal/redistest"
 	"lockchaos/internal/testtier"
@@ -107,7 +108,7 @@ func TestEachServiceRefusesStrangers(t *testing.T) {
 			// A server cannot tell users apart, so it must refuse even our own user.
 			checkRefused(t, serverPorts(t, c), exchanges[s.Name], func(addr string) (net.Conn, error) { return net.Dial("tcp", addr) })
 			for _, m := range c.group.Members {
-				for _, file := range []string{m.Log, fmt.Sprintf("/proc/%d/cmdline", m.PID())} {
+				for _, file := range []string{m.Log, fmt.Sprintf("/proc/%d/cmdline", m.Proc.Pid)} {
 					if b, err := os.ReadFile(file); err != nil || bytes.Contains(b, []byte(c.Password())) {
 						t.Errorf("%s shows the password: %v", file, err)
 					}
@@ -157,12 +158,12 @@ func serverPorts(t *testing.T, c *Cluster) (addrs []string) {
 	var reserved []*process.Port
 	var pids []int
 	for _, m := range c.group.Members {
-		reserved, pids = append(reserved, m.Port, m.Peer, m.Election), append(pids, m.PID())
+		reserved, pids = append(reserved, m.Port, m.Peer, m.Election), append(pids, m.Proc.Pid)
 	}
 	for _, n := range c.group.Nodes {
 		addr, _ := n.Addr()
 		reserved = append(reserved, &process.Port{Number: int(netip.MustParseAddrPort(addr).Port())}, n.Bus, n.TLS)
-		pids = append(pids, n.Server.(interface{ PID() int }).PID())
+		pids = append(pids, n.Server.(service.Threaded).PIDs()...)
 	}
 	open := map[string]bool{}
 	for _, pid := range pids {

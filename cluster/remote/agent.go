@@ -103,6 +103,7 @@ func (a *Agent) handler(ctx context.Context, s *newcomers) http.Handler {
 	mux.HandleFunc("POST "+pathTunnel, func(w http.ResponseWriter, r *http.Request) { a.tunnel(ctx, w, r) })
 	mux.HandleFunc("PUT "+pathNode, a.withSession(a.start))
 	mux.HandleFunc("DELETE "+pathNode, a.withSession(a.end))
+	mux.HandleFunc("GET "+pathWaited, a.serveWait)
 	mux.HandleFunc("GET "+pathLog, a.log)
 	mux.HandleFunc("POST "+pathControl+"{do}", a.withSession(a.controlNode))
 	mux.HandleFunc("POST "+pathLink+"{peer}/{do}", a.withSession(a.controlLink))

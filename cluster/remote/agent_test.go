@@ -94,6 +94,18 @@ func up(t *testing.T, f *Fleet, spec cluster.Spec) *Cluster {
 	return c
 }
 
+// The runner learns how long a server behind an agent has waited for a processor.
+func TestWaitBehindAgent(t *testing.T) {
+	t.Parallel()
+	testtier.Needs(t, testtier.Linux)
+	addr, _ := agent(t)
+	c := up(t, fleet(t, Member{Name: "l", Agent: addr, Roles: []string{RoleLock}}), cluster.Spec{Name: "waits", Nodes: []cluster.NodeSpec{{Name: "n1"}}})
+	stalltest.Until(t, "the server has waited", func() bool {
+		w, err := c.Waited()
+		return err == nil && w.Nodes["n1"] > 0
+	})
+}
+
 // A master and its replica are behind two agents. The link between them is in the replica's agent,
 // and can be cut like any other link.
 func TestPeers(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"lockchaos/internal/secret"
@@ -28,6 +29,9 @@ type client struct {
 
 	mu    sync.Mutex
 	runID string // the run id that the agent reported last
+
+	waited     atomic.Pointer[time.Duration] // see Cluster.Waited; nil before the first answer
+	askingWait sync.Mutex
 }
 
 // dialTimeout limits the time to connect to an agent.

@@ -17,6 +17,7 @@ const wireVersion = "2"
 // The paths of an agent. They do not change with wireVersion.
 const (
 	pathHealth  = "/v1/health"
+	pathWaited  = "/v1/waited"
 	pathPrepare = "/v1/prepare" // creates the PostgreSQL template in advance
 	pathSession = "/v1/session" // upgraded connection: the agent is held as long as it is open
 	pathTunnel  = "/v1/tunnel"  // upgraded connection to the node's server

@@ -60,6 +60,11 @@ func (s *server) Open(ctx context.Context) error {
 // Close ends both servers.
 func (s *server) Close() error { return errors.Join(s.Server.Close(), s.store.Close()) }
 
+// PIDs returns the processes of both servers.
+func (s *server) PIDs() []int {
+	return append(s.Server.PIDs(), s.store.(service.Threaded).PIDs()...)
+}
+
 func (s *server) file(name string) string { return filepath.Join(s.dir, name) }
 
 // write writes the password and a key. The server does not start without them.

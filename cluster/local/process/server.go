@@ -106,17 +106,16 @@ func (s *Server) Addr() (string, error) {
 
 func (s *Server) LogFile() string { return s.Log }
 
-// PID returns the server's process id. It is 0 while the server is down, being started, or being
-// stopped.
-func (s *Server) PID() int {
+// PIDs returns the id of the server's process. It returns none while the server is being started or stopped.
+func (s *Server) PIDs() []int {
 	if !s.Mu.TryLock() {
-		return 0
+		return nil
 	}
 	defer s.Mu.Unlock()
 	if s.Proc == nil {
-		return 0
+		return nil
 	}
-	return s.Proc.Pid
+	return []int{s.Proc.Pid}
 }
 
 // Pause stops the server with SIGSTOP.

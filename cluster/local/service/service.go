@@ -72,6 +72,11 @@ type Server interface {
 	Close() error
 }
 
+// Threaded is a Server whose processes serve many connections each. Their waits for a processor are measured.
+type Threaded interface {
+	PIDs() []int
+}
+
 // Disk is a Server that can lose unsynced data: see cluster.StorageControl.
 type Disk interface {
 	Sync(ctx context.Context) (proof string, err error)
