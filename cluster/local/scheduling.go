@@ -151,12 +151,18 @@ func (w *threadWaits) read(find func() ([]int, error)) (time.Duration, error) {
 	return w.earlier + w.longest, nil
 }
 
+// threadsOf leaves out the compilers of a JVM, because no other thread waits for them.
 func threadsOf(pid int) (threads []int, err error) {
 	entries, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
 	if isGone(err) {
 		return nil, nil
 	}
 	for _, e := range entries {
+		var room [16]byte
+		name, _ := readBeginning(fmt.Sprintf("/proc/%d/task/%s/comm", pid, e.Name()), room[:]) // the thread may have ended
+		if bytes.Contains(name, []byte(" CompilerThre")) {
+			continue
+		}
 		id, _ := strconv.Atoi(e.Name()) // each name is a number
 		threads = append(threads, id)
 	}
