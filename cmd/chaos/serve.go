@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"os"
@@ -17,6 +18,7 @@ import (
 	"lockchaos/cluster/sim/vtime"
 	"lockchaos/cmd/chaos/internal/exit"
 	"lockchaos/cmd/chaos/internal/failure"
+	"lockchaos/internal/peer"
 	"lockchaos/internal/secret"
 	"lockchaos/results"
 	"lockchaos/serve"
@@ -38,7 +40,7 @@ const (
 	closeLimit = 2 * time.Second
 )
 
-const serveHelp = `serve starts a web server that shows your saved results. It also has a playground, where you add faults to a simulated lock and see what happens. By default, only this machine can connect. To let other machines connect, pass --public and give an access token.`
+const serveHelp = `serve starts a web server that shows your saved results. It also has a playground, where you add faults to a simulated lock and see what happens. By default, only your user on this machine can connect. To let other machines connect, pass --public and give an access token.`
 
 func serveCommand() *cobra.Command {
 	var f serveFlags
@@ -101,6 +103,9 @@ func (f serveFlags) serve(ctx context.Context, out io.Writer) error {
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: time.Minute, IdleTimeout: time.Minute,
 		MaxHeaderBytes: 16 << 10,
 	}
+	if token.Absent() {
+		s.ConnContext = refuseStrangers
+	}
 	if _, err := fmt.Fprintf(out, "http://%s/ shows %s; Ctrl-C ends it\n", l.Addr(), shown); err != nil {
 		return exit.Harness(errors.Join(err, l.Close()))
 	}
@@ -117,6 +122,16 @@ func (f serveFlags) serve(ctx context.Context, out io.Writer) error {
 		_ = s.Close() // the timeout is over, so ignore the remaining clients
 	}
 	return nil // a signal is the normal way to end the server
+}
+
+// refuseStrangers closes a connection of another user. It admits root, who can read the results anyway, because
+// port forwarders such as that of Kubernetes run as root.
+func refuseStrangers(ctx context.Context, c net.Conn) context.Context {
+	if err := peer.Admit(c); err != nil && !peer.IsRoot(c) {
+		slog.Warn("refused a connection: to admit other users, pass --token-file or set "+peer.AnyUserVariable+"=1", "error", err)
+		_ = c.Close()
+	}
+	return ctx
 }
 
 // player is the name of the hidden command that runs simulations for serve.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"encoding/base64"
 	"fmt"
 	"html"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/redistest"
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
 	"lockchaos/serve/play"
@@ -67,6 +69,21 @@ func get(t *testing.T, url string) string {
 		t.Fatal(err, r.StatusCode, string(b))
 	}
 	return string(b)
+}
+
+// Without a token, other users of the machine cannot read the results.
+func TestServeRefusesStrangers(t *testing.T) {
+	t.Parallel()
+	testtier.Needs(t, testtier.Root)
+	_, where := serving(t, "--results", t.TempDir())
+	get(t, where)
+	stranger := http.Client{Transport: &http.Transport{DialContext: func(_ context.Context, _, addr string) (net.Conn, error) {
+		return redistest.DialAsStranger(addr)
+	}}}
+	if r, err := stranger.Get(where); err == nil {
+		r.Body.Close()
+		t.Errorf("another user gets %s", r.Status)
+	}
 }
 
 // The server ends after a signal. Its child process, which runs the simulations, always ends, too.

@@ -31,6 +31,12 @@ func Check(c net.Conn) error {
 	return nil
 }
 
+// IsRoot reports whether the other end of an accepted connection is known to belong to root.
+func IsRoot(c net.Conn) bool {
+	is, _ := ownedBy(0, endpoint(c.RemoteAddr()), endpoint(c.LocalAddr()))
+	return is
+}
+
 // AnyUserVariable opens the ports of our servers to other users, such as an adapter in a container.
 const AnyUserVariable = "LOCKCHAOS_ANY_USER"
 

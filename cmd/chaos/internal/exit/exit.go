@@ -13,8 +13,8 @@ import (
 	"lockchaos/cluster/remote"
 	"lockchaos/history"
 	"lockchaos/internal/lazy"
-	"lockchaos/report/clean"
 	"lockchaos/internal/peer"
+	"lockchaos/report/clean"
 	"lockchaos/results"
 	"lockchaos/runner"
 )
