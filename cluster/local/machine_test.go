@@ -295,7 +295,7 @@ func TestNoRedis(t *testing.T) {
 	t.Setenv(redisserver.Variable, "/no/such/redis-server")
 	m := open(t)
 	_, err := m.Up(context.Background(), cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1"}}})
-	if !errors.Is(err, redisserver.ErrNoRedis) || !strings.Contains(err.Error(), "apt-get install redis-server") ||
+	if !errors.Is(err, redisserver.ErrNoRedis) || !strings.Contains(err.Error(), "make deps") ||
 		!strings.Contains(err.Error(), "--on sim") {
 		t.Error(err)
 	}

@@ -87,7 +87,7 @@ func TestNoRedis(t *testing.T) {
 	t.Parallel()
 	c := command(t, "run", "single/baseline", "--results", t.TempDir())
 	c.cmd.Env = append(c.cmd.Env, "PATH="+t.TempDir())
-	c.expect(t, results.ExitHarness, "apt-get install redis-server", "--on sim")
+	c.expect(t, results.ExitHarness, "make deps", "--on sim")
 }
 
 // A wrong value in an environment variable is a usage error.

@@ -42,7 +42,7 @@ func observe(t service.Target) service.Observer {
 }
 
 // ErrNoRedis means that redis-server is not installed.
-var ErrNoRedis = errors.New("redis-server is not installed: install it (apt-get install redis-server, on macOS brew install redis), " +
+var ErrNoRedis = errors.New("redis-server is not installed: install it (make deps in a clone of lockchaos, on macOS brew install redis), " +
 	"set its path in " + Variable + ", or use --on sim, which needs no server")
 
 // Variable names the environment variable with the path of redis-server. It has priority over PATH.
