@@ -74,6 +74,7 @@ expect: {none: {outcome: safe}}
 	for _, c := range [][]string{
 		{`unknown lock system "redislok", did you mean redislock?`, "redislok"},
 		{"--lock is empty", " "},
+		{"would both become single/baseline", "single", "published"},
 		{"single/token-clock needs its own lock, with the option token", "redislock", "single/token-clock"},
 		{"sentinel/lost-lock has 1 lock nodes and 3 Sentinels, but redlock uses 5 and 0", "redlock", "sentinel/lost-lock"},
 		{"--lock leaves out guards that need a fencing token", "python3 ../../examples/hosts/my_lock.py", "single/overrun", "--guard", "fence"},
