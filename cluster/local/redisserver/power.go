@@ -34,7 +34,7 @@ type Synced struct {
 	Until    time.Time   // the server does not sync before this time, unless its clock is set
 	Sets     int         // how often the clock had been set before the sync
 	identity os.FileInfo // identifies File: before Redis 7, a rewrite replaces it under the same name
-	receipt  *receipt    // nil if the server has no WAITAOF
+	receipt  *receipt    // nil if the server has no WAITAOF that waits for a sync
 }
 
 func (s Synced) close() {
@@ -133,7 +133,7 @@ func (n *Node) CutPower(ctx context.Context) (string, error) {
 		case unsure != nil:
 			return "", fmt.Errorf("node %s: cannot ask which writes it has confirmed as synced: %w", n.Name, unsure)
 		case confirmed && ended.Before(s.Until):
-			return proof + ", 0 bytes cut: WAITAOF had confirmed a sync, although the next sync was not due yet", nil
+			return "", fmt.Errorf("node %s: WAITAOF confirmed a sync before the next one was due, so the unsynced part of its file is unknown", n.Name)
 		case confirmed:
 			return proof + ", 0 bytes cut: WAITAOF had confirmed a sync", nil
 		}

@@ -14,10 +14,14 @@ import (
 // keeps the connection. If this write is not confirmed, no later one is.
 type receipt struct {
 	conn  *wire.Conn
-	calls string // the server's statistics of WAITAOF before that write
+	calls string // the server's statistics of WAITAOF at the start
 }
 
-// newReceipt deletes a key that exists. It returns nil if the server has no WAITAOF.
+// turnsToConfirm is enough turns of the server's event loop to confirm a write without a sync.
+const turnsToConfirm = 4
+
+// newReceipt deletes a key that exists, early in the second of a sync. It returns nil if the server has no
+// WAITAOF, or confirms that write at once. Such a server, like Valkey 9.1, confirms writes that are not on disk.
 func newReceipt(ctx context.Context, login wire.Login, addr, key string) (*receipt, error) {
 	conn, err := login.Connect(context.WithoutCancel(ctx), addr)
 	if err != nil {
@@ -26,22 +30,24 @@ func newReceipt(ctx context.Context, login wire.Login, addr, key string) (*recei
 	defer context.AfterFunc(ctx, conn.Close)()
 	r := &receipt{conn: conn}
 	_, err = r.synced(ctx)
-	lacks := err != nil && strings.Contains(err.Error(), "unknown command")
-	if err == nil || lacks {
-		r.calls, _, err = r.waits(ctx)
-	}
-	if err == nil {
+	isUseless := err != nil && strings.Contains(err.Error(), "unknown command")
+	if err == nil || isUseless {
 		err = conn.Del(ctx, key).Err()
 	}
-	if err != nil || lacks {
+	for turn := 0; turn < turnsToConfirm && err == nil && !isUseless; turn++ {
+		isUseless, err = r.synced(ctx)
+	}
+	if err == nil {
+		r.calls, _, err = r.waits(ctx)
+	}
+	if err != nil || isUseless {
 		conn.Close()
 		return nil, err
 	}
 	return r, nil
 }
 
-// given reports whether a client has used WAITAOF, and the server confirms a new sync. The second
-// alone is not enough, because some servers confirm each write long before they sync it.
+// given reports whether a client has used WAITAOF, and the server confirms a new sync.
 func (r *receipt) given(ctx context.Context) (bool, error) {
 	if r == nil {
 		return false, nil
