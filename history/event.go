@@ -25,7 +25,7 @@ const (
 	Stall    Kind = "stall"    // the harness, Host or Node was stalled for Value nanoseconds
 	Master   Kind = "master"   // the Sentinel or standby named in Text made Node the master
 	Shortage Kind = "shortage" // the machine or the simulation lacked something, see Text: the run proves nothing
-	Announce Kind = "announce" // the abilities of the lock, see Can; it comes before the first call
+	Announce Kind = "announce" // the abilities of the lock, see Can; the last one holds for the whole run
 	Note     Kind = "note"     // a message for people; the checker ignores it
 	End      Kind = "end"      // last line of a complete history
 )

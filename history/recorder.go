@@ -46,6 +46,8 @@ type Recorder struct {
 	// Threads lists the hosts that are threads of one process. A server cannot tell which of them
 	// sent a command. Set it before the first event.
 	Threads []string
+	// OnEvent, if set, sees each event in order. It must not call the recorder. Set it before the first event.
+	OnEvent func(*Event)
 	ended   bool
 	header  Header
 	now     func() time.Time
@@ -112,6 +114,9 @@ func (r *Recorder) Put(e *Event) {
 		return
 	}
 	r.ended = e.Kind == End
+	if r.OnEvent != nil {
+		r.OnEvent(e)
+	}
 	if r.w != nil {
 		_, err := r.w.Write(r.buf)
 		r.setErr(err)

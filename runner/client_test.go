@@ -7,12 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"syscall"
 	"time"
 
 	goredislib "github.com/redis/go-redis/v9"
 	"github.com/redis/go-redis/v9/maintnotifications"
 
+	"lockchaos/history"
 	"lockchaos/host"
 )
 
@@ -25,6 +27,7 @@ type client struct {
 	habit string
 	held  map[int64]string // owner values by grant
 	last  string           // the owner value of the latest grant
+	began time.Time        // the start of the latest acquire
 }
 
 const (
@@ -58,6 +61,13 @@ func clientMain(habit string) {
 
 func (c *client) has(habit string) bool { return c.habit == habit && c.init.Host == "w1" }
 
+func (c *client) abilities() *history.Abilities {
+	if strings.HasPrefix(c.habit, "is a block") {
+		return &history.Abilities{Block: true}
+	}
+	return nil
+}
+
 func (c *client) do(r host.Request) (host.Reply, error) {
 	ctx := context.Background()
 	switch r.Op {
@@ -67,7 +77,7 @@ func (c *client) do(r host.Request) (host.Reply, error) {
 			Addr: r.Init.Nodes[0], Password: r.Init.Password, Protocol: 2, MaxRetries: -1, ReadTimeout: -1, DisableIdentity: true,
 			MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 		})
-		return host.Reply{}, c.redis.Ping(ctx).Err() // connect now, so that a fault affects the first acquire and not the login
+		return host.Reply{Can: c.abilities()}, c.redis.Ping(ctx).Err() // connect now, so that a fault affects the first acquire and not the login
 	case host.OpAcquire:
 		return c.acquire(ctx, r)
 	case host.OpExtend:
@@ -101,9 +111,9 @@ func (c *client) acquire(ctx context.Context, r host.Request) (host.Reply, error
 	if !ok && !c.has("ignores the refusal") {
 		return host.Reply{}, &host.Error{Code: host.CodeRefused, Definite: true}
 	}
-	c.held[r.ID], c.last = owner, owner
+	c.held[r.ID], c.last, c.began = owner, owner, start
 	switch {
-	case c.has("renews by itself"):
+	case c.has("renews by itself"), c.has("is a block that renews"):
 		go c.renew(r.Lock, owner)
 	case c.has("gives up early"):
 		time.AfterFunc(c.ttl/10, func() { c.redis.Eval(ctx, compareAndDelete, []string{r.Lock}, owner) })
@@ -139,7 +149,8 @@ func (c *client) extend(ctx context.Context, r host.Request) (host.Reply, error)
 }
 
 func (c *client) check(r host.Request) (host.Reply, error) {
-	if _, ok := c.held[r.Grant]; !ok {
+	isOver := c.abilities() != nil && c.init.Discipline == history.ChecksLease && time.Since(c.began) > c.ttl // as in a kit
+	if _, ok := c.held[r.Grant]; !ok || isOver {
 		return host.Reply{}, &host.Error{Code: host.CodeLost, Definite: true}
 	}
 	return host.Reply{}, nil

@@ -42,7 +42,7 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 	for i, name := range l.Scenario.HostNames() {
 		s := &session{
 			name: name, lock: l.lockName(), key: cluster.Key(l.cluster, l.lockName()), rec: l.rec, schedule: l.schedule, resource: l.resource,
-			drain: l.cluster.Drain, ttl: l.Scenario.Lock.TTL.D(), watchdog: l.Scenario.Lock.Watchdog,
+			drain: l.cluster.Drain, ttl: l.Scenario.Lock.TTL.D(), watchdog: l.Scenario.Lock.Watchdog, renewals: l.renewals,
 			watchdogs: map[int64]context.CancelFunc{}, pace: func(int64) {}, progress: func(bool) {},
 		}
 		s.traffic = l.trafficOf(name, wasSeen)
@@ -117,7 +117,7 @@ func (l *activeRun) announce(threads int) error {
 	if err := l.Scenario.Workload.Fits(first.can); err != nil {
 		return fmt.Errorf("%w: %w", ErrCommand, err)
 	}
-	if err := l.checkKey(first.can.Key); err != nil {
+	if err := l.checkTold(first.can); err != nil {
 		return fmt.Errorf("%w: %w", ErrCommand, err)
 	}
 	if first.can != (history.Abilities{}) {
@@ -168,9 +168,13 @@ func (l *activeRun) init() host.Init {
 	if s.Lock.System == locks.External {
 		options = s.Lock.Settings
 	}
+	discipline := s.Workload.Discipline
+	if l.isBlock { // the session counts its lease
+		discipline = history.Trusting
+	}
 	return host.Init{
 		System: s.Lock.System, TTLMS: float64(s.Lock.TTL.D()) / float64(time.Millisecond),
-		Discipline: s.Workload.Discipline, Seed: l.Seed, Options: options,
+		Discipline: discipline, Seed: l.Seed, Options: options,
 		KeyPrefix: cluster.Key(l.cluster, ""),
 	}
 }

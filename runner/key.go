@@ -2,6 +2,7 @@ package runner
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,40 +12,45 @@ import (
 	"lockchaos/history"
 )
 
-// The servers are observed before the hosts start, but a host tells its key only in its reply to init.
-// So the first run with such a host starts again, and later runs begin with the key that it has told.
+// told is what a run must know before its hosts start, although a host tells it only in its reply to init.
+// So the first run with such a host starts again, and later runs begin with what it has told.
+type told struct {
+	key     string // the servers are observed before the hosts start
+	isBlock bool   // the runner counts the lease of this block, see countLease
+}
 
-// toldKeys maps a host to the last key that it has told.
-var toldKeys sync.Map
+// announced maps a host to its last abilities.
+var announced sync.Map
 
-var errOtherKey = errors.New("it declares another key at each start")
+var errOtherKey = errors.New("it declares another key or other abilities at each start")
 
 func (r Run) hostID() string {
 	return fmt.Sprintf("%q %q %v", r.Dir, r.Scenario.Lock.Command, r.Scenario.Lock.Settings)
 }
 
-// withToldKey returns the run with the key of its lock. The key of the scenario has priority.
-func (r Run) withToldKey() Run {
-	r.key = r.Scenario.Lock.Key
-	if r.key != "" {
-		return r
-	}
+// toldBy gives priority to the key of the scenario.
+func (r Run) toldBy(can history.Abilities) told {
+	return told{cmp.Or(r.Scenario.Lock.Key, can.Key), can.Block && r.Scenario.Workload.Discipline == history.ChecksLease}
+}
+
+// withTold returns the run with what is known of its lock.
+func (r Run) withTold() Run {
+	var can history.Abilities
 	if len(r.Scenario.Lock.Command) == 0 {
-		r.key = r.Scenario.Lock.Topology().Can.Key
-		return r
+		can = r.Scenario.Lock.Topology().Can
+	} else if last, ok := announced.Load(r.hostID()); ok {
+		can = last.(history.Abilities)
 	}
-	if told, ok := toldKeys.Load(r.hostID()); ok {
-		r.key = told.(string)
-	}
+	r.told = r.toldBy(can)
 	return r
 }
 
-// checkKey returns errOtherKey if the run observes another key than the host has told.
-func (r Run) checkKey(told string) error {
-	if r.Scenario.Lock.Key != "" || told == r.key {
+// checkTold returns errOtherKey if the run has not begun as the abilities of its host require.
+func (r Run) checkTold(can history.Abilities) error {
+	if r.toldBy(can) == r.told {
 		return nil
 	}
-	toldKeys.Store(r.hostID(), told)
+	announced.Store(r.hostID(), can)
 	return errOtherKey
 }
 
@@ -52,10 +58,10 @@ func (r Run) checkKey(told string) error {
 // only if there is no error.
 func (r Run) Do(ctx context.Context, w World, out io.Writer) error {
 	if len(r.Scenario.Lock.Command) == 0 {
-		return r.withToldKey().do(ctx, w, out)
+		return r.withTold().do(ctx, w, out)
 	}
 	start := &draft{to: out}
-	first := r.withToldKey()
+	first := r.withTold()
 	first.draft = start
 	err := first.do(ctx, w, start)
 	if !errors.Is(err, errOtherKey) {
@@ -64,7 +70,7 @@ func (r Run) Do(ctx context.Context, w World, out io.Writer) error {
 	if r.Keep != nil {
 		*r.Keep = history.History{}
 	}
-	return r.withToldKey().do(ctx, w, out)
+	return r.withTold().do(ctx, w, out)
 }
 
 // draft keeps the start of a history back until it is certain that the run goes on.

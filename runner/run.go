@@ -84,8 +84,8 @@ type Run struct {
 	// Keep, if set, receives the history as it is written.
 	Keep *history.History
 
-	thin  bool   // see cluster.Spec
-	key   string // see withToldKey
+	thin bool // see cluster.Spec
+	told
 	draft *draft // nil if the history is written at once
 
 	endEarly <-chan struct{} // see Batch.EndEarly
@@ -131,6 +131,10 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 	}
 	rec.Threads = r.Scenario.HostNames()[:r.Scenario.Threads]
 	live := &activeRun{Run: r, cluster: c, rec: rec, resource: resource}
+	if r.isBlock {
+		live.renewals = &renewals{ttl: r.Scenario.Lock.TTL.D(), idleSince: map[string]history.Event{}}
+		rec.OnEvent = live.renewals.see
+	}
 	err = live.run(ctx)
 	if sim, ok := c.(interface{ Unsupported() error }); ok && sim.Unsupported() != nil {
 		err = errors.Join(sim.Unsupported(), err)
@@ -214,7 +218,8 @@ type activeRun struct {
 	sessions []*session
 	ends     sync.WaitGroup // goroutines that watch hosts
 	closing  chan struct{}
-	fence    *fence // nil unless the guard checks tokens
+	fence    *fence    // nil unless the guard checks tokens
+	renewals *renewals // nil unless the runner counts the leases
 }
 
 func (l *activeRun) run(ctx context.Context) error {

@@ -46,6 +46,9 @@ type session struct {
 
 	grant atomic.Int64 // the last grant of the host
 
+	renewals *renewals                 // nil unless the session counts the lease
+	leaseEnd atomic.Pointer[time.Time] // nil if the lock tells of a loss
+
 	mu        sync.Mutex
 	watchdogs map[int64]context.CancelFunc // cancels the watchdog of each grant
 	running   sync.WaitGroup               // waits for the watchdogs
@@ -127,6 +130,7 @@ func reached(e history.Event) bool {
 // request sends a request to the host. It records the replies in the order in which the host sent them,
 // because a watchdog may get its reply at the same time.
 func (s *session) request(ctx context.Context, ret *history.Event, record func()) error {
+	asked := time.Now()
 	heard := func(reply host.Reply) {
 		came := time.Now()
 		ret.Result, ret.Validity = history.OK, reply.Validity()
@@ -137,6 +141,9 @@ func (s *session) request(ctx context.Context, ret *history.Event, record func()
 			s.grant.Store(ret.Op)
 		}
 		s.drain()
+		if s.renewals != nil && ret.Result == history.OK {
+			s.countLease(ret, asked, reply.Exact)
+		}
 		ret.Validity = max(0, ret.Validity-time.Since(came)) // in the history, the validity starts at this event
 		record()
 	}

@@ -10,11 +10,8 @@ import (
 // collectAbilities reads what the hosts have announced. All hosts run the same lock.
 func (r *Run) collectAbilities() {
 	for i := range r.History.Events {
-		switch e := &r.History.Events[i]; {
-		case e.Kind == history.Announce && e.Can != nil:
+		if e := &r.History.Events[i]; e.Kind == history.Announce && e.Can != nil {
 			r.Can = *e.Can
-		case e.Kind == history.Call:
-			return
 		}
 	}
 }

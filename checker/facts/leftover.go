@@ -49,6 +49,7 @@ func (r *Run) leftover(l *Lock, t *Tenure) (x Leftover, ok bool) {
 		return Leftover{Origin: NoRelease, Hindrance: HostEnded, From: AtEvent(g.Exit)}, true
 	case n > 0:
 		return r.leftByRelease(g, t)
+	case g.LossEvent(0) == nil && r.RenewedAt(g, g.Returned(), r.Last()) > 0: // the run has ended during its work
 	case len(g.Belief) > 0 && g.Belief[len(g.Belief)-1].End < r.Last() && !r.History.Header.Stepped: // a schedule may end before a release
 		s := g.Belief[len(g.Belief)-1]
 		return Leftover{Origin: NoRelease, From: Edge{s.End, s.EndT, s.Until}}, true

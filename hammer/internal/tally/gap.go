@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker/oracle"
 	"lockchaos/internal/duration"
 	"lockchaos/internal/plural"
+	"lockchaos/locks"
 )
 
 // This file says why a run proves less than it should.
@@ -37,6 +38,9 @@ func (c *analyser) gap(n *Counts) string {
 		return "Porcupine gave up"
 	case c.CutShort:
 		return ""
+	case n.Added == 0 && c.outlastsEachLease() && c.r.History.Header.System == locks.External:
+		return fmt.Sprintf("no worker wrote, because --work outlasted each lease of %s. Use a shorter --work, or a longer --ttl. If the lock renews itself, "+
+			"say so in your adapter: pass a function lost to the kit, or declare silent_loss for a block", duration.Exact(c.ttl()))
 	case n.Added == 0 && c.outlastsEachLease():
 		return fmt.Sprintf("no worker wrote, because --work outlasted each lease of %s. Use a shorter --work, a longer --ttl, or a lock that renews its lease, "+
 			"such as single:watchdog=true", duration.Exact(c.ttl()))
