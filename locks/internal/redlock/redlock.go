@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	mathrand "math/rand/v2"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -18,7 +19,9 @@ import (
 // Locks takes locks on independent Redis servers. Share one in your process.
 type Locks struct {
 	rs           *redsync.Redsync
+	servers      int
 	ttl, timeout time.Duration
+	lastName     atomic.Pointer[string]
 }
 
 // Connect takes the options of each server. ttl is the length of a lease.
@@ -32,21 +35,23 @@ func Connect(ttl time.Duration, servers ...redis.Options) *Locks {
 }
 
 func newLocks(ttl, timeout time.Duration, clients []*redis.Client) *Locks {
+	l := &Locks{servers: len(clients), ttl: ttl, timeout: timeout}
 	var pools []redsyncredis.Pool
 	for _, client := range clients {
-		client.AddHook(&breaker{client: client, timeout: timeout})
+		client.AddHook(&breaker{locks: l, client: client})
 		pools = append(pools, goredis.NewPool(client))
 	}
-	return &Locks{redsync.New(pools...), ttl, timeout}
+	l.rs = redsync.New(pools...)
+	return l
 }
 
-// Lock tries until it has the lock, or ctx ends.
+// Lock tries until it has the lock, ctx ends, or so many servers refuse the login that the rest is no majority.
 func (l *Locks) Lock(ctx context.Context, name string) (*Lease, error) {
 	var err error
 	for failures := 0; ctx.Err() == nil; failures++ {
 		var lease *Lease
-		if lease, err = l.TryLock(name); err == nil {
-			return lease, nil
+		if lease, err = l.tryWithin(ctx, name); err == nil || 2*refusedLogins(err) >= l.servers {
+			return lease, err
 		}
 		select {
 		case <-time.After(mathrand.N(l.longestPause(failures))):
@@ -54,6 +59,47 @@ func (l *Locks) Lock(ctx context.Context, name string) (*Lease, error) {
 		}
 	}
 	return nil, errors.Join(ctx.Err(), err)
+}
+
+// tryWithin keeps ctx away from the servers, so that a short deadline neither opens a breaker nor stops a clean-up.
+func (l *Locks) tryWithin(ctx context.Context, name string) (*Lease, error) {
+	type result struct {
+		lease *Lease
+		err   error
+	}
+	tried := make(chan result)
+	go func() {
+		lease, err := l.TryLock(name)
+		select {
+		case tried <- result{lease, err}:
+		case <-ctx.Done():
+			if err == nil {
+				_ = lease.Unlock()
+			}
+		}
+	}()
+	select {
+	case r := <-tried:
+		return r.lease, r.err
+	case <-ctx.Done():
+		return nil, errors.New("the last try had not ended")
+	}
+}
+
+// refusedLogins counts in the error of a try, which joins one error for each server.
+func refusedLogins(err error) (n int) {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		for _, one := range joined.Unwrap() {
+			n += refusedLogins(one)
+		}
+	} else if isReply(err, "WRONGPASS", "NOAUTH", "NOPERM") {
+		n = 1
+	}
+	return n
+}
+
+func isReply(err error, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return redis.HasErrorPrefix(err, prefix) })
 }
 
 // longestPause grows, so that a crowd does not split the votes again and again.
@@ -66,6 +112,7 @@ func (l *Locks) TryLock(name string) (*Lease, error) { return l.try(name, rand.T
 
 // try needs a new value each time. Otherwise a late release of one try could delete the lock of the next.
 func (l *Locks) try(name, value string) (*Lease, error) {
+	l.lastName.Store(&name)
 	lease := &Lease{locks: l, name: name, value: value}
 	m := lease.mutex()
 	if err := m.TryLock(); err != nil {
@@ -139,14 +186,14 @@ func (l *Lease) releaseLater() {
 
 var (
 	errNoAnswer = errors.New("no answer")
-	errOpen     = errors.New("skipped, because the server has stopped answering")
+	errOpen     = errors.New("skipped, because the server has stopped taking writes")
 )
 
-// breaker is a circuit breaker. It skips a server from its first failure until it answers a PING in time.
+// breaker is a circuit breaker. It skips a server from its first failure until it takes a write in time.
 type breaker struct {
-	client  *redis.Client
-	timeout time.Duration
-	isOpen  atomic.Bool
+	locks  *Locks
+	client *redis.Client
+	isOpen atomic.Bool
 }
 
 type probeKey struct{}
@@ -157,7 +204,8 @@ func (b *breaker) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 			return errOpen
 		}
 		err := next(ctx, cmd)
-		if _, isReply := err.(redis.Error); err == nil || isReply {
+		takesNoWrite := isReply(err, "READONLY", "LOADING", "NOREPLICAS", "MASTERDOWN") // go-redis retries these, which is slow
+		if err == nil || errors.As(err, new(redis.Error)) && !takesNoWrite {
 			return err
 		}
 		if !b.isOpen.Swap(true) {
@@ -167,11 +215,13 @@ func (b *breaker) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	}
 }
 
+// probe sends a write that changes nothing. Its key begins like that of a lock, so that an ACL allows it.
 func (b *breaker) probe() {
-	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), probeKey{}, true), b.timeout)
+	ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), probeKey{}, true), b.locks.timeout)
 	defer cancel()
-	if err := b.client.Ping(ctx).Err(); errors.Is(err, errNoAnswer) && !errors.Is(err, redis.ErrClosed) {
-		time.AfterFunc(b.timeout/4, b.probe)
+	err := b.client.SetXX(ctx, *b.locks.lastName.Load()+":breaker-probe", "", 0).Err()
+	if errors.Is(err, errNoAnswer) && !errors.Is(err, redis.ErrClosed) {
+		time.AfterFunc(b.locks.timeout/4, b.probe)
 		return
 	}
 	b.isOpen.Store(false)
