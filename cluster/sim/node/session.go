@@ -94,6 +94,11 @@ func doExec(n *Node, _ []string) any {
 		return resp.Error("ERR EXEC without MULTI")
 	}
 	defer doDiscard(n, nil)
+	for _, argv := range s.queued {
+		if _, refusal := n.resolve(argv); refusal != "" { // the role has changed since the command was queued
+			return "EXECABORT Transaction discarded because of: " + refusal
+		}
+	}
 	for _, key := range s.watched {
 		n.find(key) // an expiry counts as a change
 	}

@@ -44,7 +44,7 @@ var triggers = []struct {
 	{stepping.LateRequest, "a delay", "one % is delayed for #"},
 	{stepping.LateReply, "a delay", "the reply to one % is delayed for #"},
 	{stepping.LostRequest, "a broken connection", "the connection breaks during one %"},
-	{stepping.OutOfMemory, "an error reply", "one % gets the error OOM"},
+	{stepping.OutOfMemory, "an error reply", "one % gets the error MISCONF, as when Redis cannot save to its disk"},
 	{stepping.ReadOnly, "an error reply", "one % gets the error READONLY"},
 	{stepping.SerializationFailure, "an error reply", "one % gets a serialization failure"},
 	{stepping.SessionEnd, "an ended session", "the server ends a session"},

@@ -146,6 +146,17 @@ func (c *conn) Run(command []string) (reply []byte, err error) {
 	return reply, err
 }
 
+func (c *conn) RunWithoutReplicas(command []string) ([]byte, error) {
+	need := func(replicas string) error {
+		return c.stage.control(c.node).exchange("CONFIG", "SET", "min-replicas-to-write", replicas)
+	}
+	if err := need("99"); err != nil {
+		return nil, err
+	}
+	reply, err := c.Run(command)
+	return reply, errors.Join(err, need("0"))
+}
+
 func isClosed(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, unix.ECONNRESET) || errors.Is(err, unix.EPIPE)
 }

@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -74,6 +75,38 @@ func withoutSkew(all []stepping.Deviation) []stepping.Deviation {
 
 func inRealTime() stepping.Subject {
 	return stepping.Subject{Clock: search.RealClock, TTL: stalltest.Lease(time.Second)}
+}
+
+// A release script reaches its DEL only while the lock is its own.
+func TestOnlyAWriteIsRefused(t *testing.T) {
+	t.Parallel()
+	s := open(t, "single", 1)
+	sim := simulated.Runner{Subject: s.Subject, Bubble: func(f func()) { vtime.Bubble(t, f) }}
+	for _, runner := range []search.Runner{s.Runner, sim} {
+		run := func(schedule stepping.Schedule) *search.Outcome {
+			o, err := runner.Run(t.Context(), search.Job{Job: stepping.Job{Schedule: schedule, Trace: true}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return o
+		}
+		with := func(schedule stepping.Schedule, kind stepping.Kind, at string) stepping.Schedule {
+			for _, d := range run(schedule).Next {
+				if d.Host == 0 && d.Kind == kind && strings.Contains(d.At, at) {
+					return schedule.With(d)
+				}
+			}
+			t.Fatalf("%s offers no %s at %s", schedule.Describe(), kind, at)
+			return schedule
+		}
+		isRefused := func(schedule stepping.Schedule) bool {
+			return bytes.Contains(run(with(schedule, stepping.OutOfMemory, "DEL")).History, []byte("MISCONF"))
+		}
+		root := stepping.Schedule{Situation: stepping.Contention}
+		if own, expired := isRefused(root), isRefused(with(root, stepping.Overrun, "")); !own || expired {
+			t.Errorf("%T refuses the release of a held lock: %t, and of an expired one: %t", runner, own, expired)
+		}
+	}
 }
 
 // Both transports derive the same schedules, also after a deviation of each kind.

@@ -154,6 +154,13 @@ func (l link) Run(command []string) ([]byte, error) {
 	return noderesp.Append(nil, reply), nil
 }
 
+func (l link) RunWithoutReplicas(command []string) ([]byte, error) {
+	server := l.c.stage.nodes[l.c.node]
+	server.SetFewReplicas(true)
+	defer server.SetFewReplicas(false)
+	return l.Run(command)
+}
+
 // Reply lets the host react at once, so that it sees the replies of several nodes in a fixed order.
 func (l link) Reply(b []byte) {
 	l.c.change(func() { l.c.received.Write(b) })

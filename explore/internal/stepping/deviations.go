@@ -183,6 +183,9 @@ func (p *play) refuse(c *connection, kind Kind) {
 	reply, err := p.dialect.refuse(c, m, kind)
 	p.err = cmp.Or(p.err, err)
 	c.replies = append(c.replies, reply...)
+	if m.script != nil {
+		p.scripts[c.node].add(m.script)
+	}
 	if p.route.Trace {
 		p.trace(c, m, p.replyText(reply))
 	}

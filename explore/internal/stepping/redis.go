@@ -1,6 +1,7 @@
 package stepping
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/hex"
 	"slices"
@@ -91,10 +92,14 @@ func (redis) concerns(p *play, h *actor, m *command) bool {
 	return usesData && (!p.named || p.can.Election || inOperation && !hasWaited)
 }
 
+// Redis gives each of these errors to the same writes as noReplicas, also inside a script. OOM is not among them,
+// because a full Redis still renews and deletes keys. A server without the memory for a snapshot replies MISCONF.
 var redisRefusals = map[Kind]string{
 	ReadOnly:    "READONLY You can't write against a read only replica.",
-	OutOfMemory: "OOM command not allowed when used memory > 'maxmemory'.",
+	OutOfMemory: "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk.",
 }
+
+const noReplicas = "NOREPLICAS Not enough good replicas to write."
 
 func (redis) pushWords(awaited bool) string {
 	if awaited {
@@ -109,14 +114,14 @@ func (d redis) hidesEffect(s Subject, m *command) bool { return s.ByGrants && d.
 
 func (redis) mayRefuse(*command, Kind) bool { return true }
 
-func (redis) refuse(c *connection, _ *command, kind Kind) (reply []byte, err error) {
-	text := redisRefusals[kind]
-	if c.multi {
-		_, err = c.Run([]string{"DISCARD"})
-		c.multi, c.multiOurs = false, false
-		text = "EXECABORT Transaction discarded because of: " + text
+// The server decides, because a script gets an error only if it reaches a write and does not catch the error.
+func (d redis) refuse(c *connection, m *command, kind Kind) ([]byte, error) {
+	reply, err := c.Conn.(Refuser).RunWithoutReplicas(m.words)
+	c.multi, c.multiOurs = false, false // only the end of a transaction is a step
+	if d.failed(reply) || m.name == "EXEC" {
+		reply = bytes.ReplaceAll(reply, []byte(noReplicas), []byte(redisRefusals[kind]))
 	}
-	return []byte("-" + text + "\r\n"), err
+	return reply, err
 }
 
 // A muted command runs on other keys.

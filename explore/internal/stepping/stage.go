@@ -141,6 +141,12 @@ type Conn interface {
 	Close()
 }
 
+// Refuser is a Conn to Redis.
+type Refuser interface {
+	// RunWithoutReplicas is Run on a server that refuses each write with NOREPLICAS.
+	RunWithoutReplicas(command []string) ([]byte, error)
+}
+
 // Versioned is a Conn that can tell whether a command has changed any data.
 type Versioned interface {
 	// DataVersion returns a text that each write changes, or "" if the server cannot tell.

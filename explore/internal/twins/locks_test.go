@@ -31,7 +31,7 @@ type design struct {
 	eager bool
 	// keepsDead is set if live readers keep a dead one alive. Only a generated caller shows this bug.
 	keepsDead bool
-	// hidesErrors is the mode, if any, whose extend takes the reply OOM for a success.
+	// hidesErrors is the mode, if any, whose extend takes the reply MISCONF for a success.
 	hidesErrors string
 }
 
@@ -173,7 +173,7 @@ func (h *holder) run(ctx context.Context, script string, no error) (time.Time, e
 
 func (h *holder) renew(ctx context.Context) (time.Time, error) {
 	until, err := h.run(ctx, h.extend, locks.ErrLost)
-	if h.hidesErrors == h.mode && strings.Contains(fmt.Sprint(err), "OOM") {
+	if h.hidesErrors == h.mode && strings.Contains(fmt.Sprint(err), "MISCONF") {
 		return until.Add(h.ttl), nil
 	}
 	return inTime(until, err)

@@ -2,7 +2,7 @@ id: x_lockchaos-redisson-renewal-error
 modified: 2026-12-29T00:00:00Z
 summary: one failed renewal ends the watchdog
 details: >-
-  After one error, such as OOM, the watchdog never renews the lock again, and nothing tells the holder.
+  After one error, such as MISCONF, the watchdog never renews the lock again, and nothing tells the holder.
 affected:
   - package: {ecosystem: Maven, name: "org.redisson:redisson"}
     versions: [3.43.0]
@@ -22,5 +22,5 @@ database_specific:
   flags: [--option, retryAttempts=0]
   finding: stale-holder
   notes: >-
-    Redisson repeats a command after READONLY, but not after OOM. The option makes the refusal in the
+    Redisson repeats a command after READONLY, but not after MISCONF. The option makes the refusal in the
     scenario such a final error. The other forms inherit the watchdog, and were not run.
