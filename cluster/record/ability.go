@@ -67,7 +67,39 @@ func (a ability) or(b ability) ability {
 // hash.
 type Scripts struct {
 	mu  sync.Mutex
-	can map[string]ability
+	all map[string]script
+}
+
+type script struct {
+	can  ability
+	text string
+}
+
+func (s *Scripts) byHash(hash []byte) (known script, ok bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	known, ok = s.all[strings.ToLower(string(hash))]
+	return known, ok
+}
+
+// names reports whether a command names the key of the lock. A script may also have the key in its text, or
+// build it from the name of the lock.
+func (s *Server) names(name string, args [][]byte) bool {
+	isScript := name == "EVAL" || name == "EVALSHA" || name == "FCALL"
+	for _, arg := range args[1:] {
+		if string(arg) == s.Key || isScript && strings.Contains(s.Key, string(arg)) && strings.Contains(string(arg), s.Lock) {
+			return true
+		}
+	}
+	switch {
+	case len(args) < 2:
+	case name == "EVAL":
+		return strings.Contains(string(args[1]), s.Key)
+	case name == "EVALSHA":
+		known, _ := s.Scripts.byHash(args[1])
+		return strings.Contains(known.text, s.Key)
+	}
+	return false
 }
 
 // ability returns what a command can do to a lock that it names. For a script, this depends on the
@@ -91,19 +123,18 @@ func (s *Scripts) lookup(name string, args [][]byte) (a ability, first int) {
 		case "EVAL":
 			return s.scriptAbility(args[1]), 3
 		case "EVALSHA":
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			if a, ok := s.can[strings.ToLower(string(args[1]))]; ok {
-				return a, 3
+			if known, ok := s.byHash(args[1]); ok {
+				return known.can, 3
 			}
 		}
 	}
 	return abilityOf(rediscmd.Parse(texts(args))), 2
 }
 
-// CanChange reports whether a command that names the lock can change it.
+// CanChange reports whether a command names the lock, and can change it.
 func (s *Server) CanChange(command [][]byte) bool {
-	return s.Scripts.ability(strings.ToUpper(string(command[0])), command).any()
+	name := strings.ToUpper(string(command[0]))
+	return s.names(name, command) && s.Scripts.ability(name, command).any()
 }
 
 // readsOwner matches the calls with which a script reads the owner of a lock.
@@ -121,15 +152,15 @@ func (s *Scripts) scriptAbility(text []byte) ability {
 	key := hex.EncodeToString(hash[:])
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a, ok := s.can[key]
+	known, ok := s.all[key]
 	if !ok {
-		a = readScript(text)
-		if s.can == nil {
-			s.can = map[string]ability{}
+		known = script{readScript(text), string(text)}
+		if s.all == nil {
+			s.all = map[string]script{}
 		}
-		s.can[key] = a
+		s.all[key] = known
 	}
-	return a
+	return known.can
 }
 
 // word matches a word of a script. Its first group is set if the script calls the word as a command.

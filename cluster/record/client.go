@@ -1,7 +1,6 @@
 package record
 
 import (
-	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -94,8 +93,7 @@ func (c *Client) ask(end int64) {
 	case "FLUSHALL", "FLUSHDB":
 		r.can.delete = true
 	default:
-		key := c.server.Key
-		if !slices.ContainsFunc(c.args[1:], func(a []byte) bool { return string(a) == key }) {
+		if !c.server.names(name, c.args) {
 			return
 		}
 		if r.can = c.server.Scripts.ability(name, c.args); !r.can.any() {

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"crypto/sha1"
 	"fmt"
 	"io"
@@ -34,6 +35,25 @@ const (
 	acquire = `return redis.call("SET", KEYS[1], ARGV[1], "NX", "PX", ARGV[2])`
 	release = `if redis.call("GET", KEYS[1]) == ARGV[1] then return redis.call("DEL", KEYS[1]) end return 0`
 )
+
+func TestAScriptMayBuildTheKey(t *testing.T) {
+	const fixed, builds = `redis.call('DEL','app:{job}')`, `redis.call('DEL','app:{'..ARGV[1]..'}')`
+	s := NewServer(Target{Lock: "job", Key: "app:{job}", Scripts: new(Scripts)}, nil)
+	s.Scripts.scriptAbility([]byte(fixed))
+	for command, want := range map[string]bool{
+		"EVAL " + fixed + " 0":                               true,
+		fmt.Sprintf("EVALSHA %x 0", sha1.Sum([]byte(fixed))): true,
+		"EVAL " + builds + " 0 job":                          true,
+		"EVAL " + builds + " 0 job:tokens":                   false,
+		"EVAL " + builds + " 0 app":                          false,
+		"FCALL unlock 0 job":                                 true,
+		"DEL job":                                            false,
+	} {
+		if got := s.CanChange(bytes.Fields([]byte(command))); got != want {
+			t.Errorf("%s can change the lock: %t", command, got)
+		}
+	}
+}
 
 // Each change is attributed to the right host. A line is one of
 //

@@ -3,7 +3,6 @@ package observer
 import (
 	"context"
 	"net"
-	"slices"
 	"time"
 
 	"lockchaos/cluster/local/outside"
@@ -21,8 +20,7 @@ func (o *Observer) witness(f *outside.Forwarder) {
 			return reply, nil
 		}}
 		return witness.New(far, func(command [][]byte) witness.Order {
-			names := slices.ContainsFunc(command[1:], func(word []byte) bool { return string(word) == o.Key })
-			if names && o.server.CanChange(command) {
+			if o.server.CanChange(command) {
 				return order
 			}
 			return witness.Order{}
