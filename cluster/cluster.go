@@ -159,6 +159,8 @@ type HostSpec struct {
 	Dir string
 	// Env has further variables for Command, as NAME=VALUE.
 	Env []string
+	// Settings are those that the host will get with init.
+	Settings map[string]any
 	// Clock is set if faults will change the host's clock.
 	Clock bool
 }

@@ -8,7 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
+	"sync/atomic"
 
 	"lockchaos/internal/excerpt"
 	"lockchaos/internal/rawio"
@@ -37,6 +39,7 @@ var ErrEnded = errors.New("its process has ended")
 type Client struct {
 	name   string
 	events func(Event)
+	echoes atomic.Pointer[strings.Replacer] // see Init.Echoes
 
 	writing     chan struct{} // allows only one writer at a time
 	in          io.WriteCloser
@@ -129,6 +132,9 @@ func (c *Client) Close(ctx context.Context) error {
 }
 
 func (c *Client) expect(id int64, w waiter) error {
+	if w.init != nil {
+		c.echoes.Store(w.init.Echoes)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.err != nil {
@@ -248,6 +254,9 @@ func (c *Client) reply(r Reply, b []byte) error {
 	if err != nil {
 		return fmt.Errorf("%w: reply %s: %w", ErrProtocol, excerpt.Of(b), err)
 	}
+	if r.Error != nil {
+		r.Error.Text = c.redacted(r.Error.Text)
+	}
 	if r.ID == 0 { // the reply to close
 		return nil
 	}
@@ -285,9 +294,17 @@ func (c *Client) event(b []byte) error {
 		return fmt.Errorf("%w: unknown event in %s", ErrProtocol, excerpt.Of(b))
 	}
 	if c.events != nil {
+		e.Text = c.redacted(e.Text)
 		c.events(e)
 	}
 	return nil
+}
+
+func (c *Client) redacted(message string) string {
+	if echoes := c.echoes.Load(); echoes != nil {
+		return echoes.Replace(message)
+	}
+	return message
 }
 
 var events = map[string]bool{EventLost: true, EventRaised: true, EventElected: true, EventEnded: true}

@@ -10,6 +10,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"lockchaos/history"
@@ -102,6 +103,8 @@ type Init struct {
 	Options map[string]any `json:"options,omitempty"`
 	// OnAnnounce may be nil. It is called before init returns, if the host announces abilities.
 	OnAnnounce func(history.Abilities) `json:"-"`
+	// Echoes may be nil. It redacts each message of the host, before anybody reads it.
+	Echoes *strings.Replacer `json:"-"`
 }
 
 // SentinelInit has the settings with which a host finds the current master.

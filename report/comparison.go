@@ -220,12 +220,12 @@ func Changes(a, b *Digest) []*Change {
 	type key struct{ system, guard, column string }
 	by := map[key]*Change{}
 	var all []*Change
-	names := map[string]string{}
-	if one, other := a.without(b), b.without(a); len(one) == 1 && len(other) == 1 {
+	namesA, namesB := a.namesIn(b), map[string]string{}
+	if one, other := a.without(b), b.without(a); len(namesA) == 0 && len(one) == 1 && len(other) == 1 {
 		both := fmt.Sprintf("%s (before) and %s (after)", one[0], other[0])
-		names[one[0]], names[other[0]] = both, both
+		namesA[one[0]], namesB[other[0]] = both, both
 	}
-	take := func(d *Digest, put func(*Change, *Cell)) {
+	take := func(d *Digest, names map[string]string, put func(*Change, *Cell)) {
 		for _, r := range d.Rows {
 			for _, c := range r.Cells {
 				if c == nil {
@@ -240,8 +240,8 @@ func Changes(a, b *Digest) []*Change {
 			}
 		}
 	}
-	take(a, func(x *Change, c *Cell) { x.A = c })
-	take(b, func(x *Change, c *Cell) { x.B = c })
+	take(a, namesA, func(x *Change, c *Cell) { x.A = c })
+	take(b, namesB, func(x *Change, c *Cell) { x.B = c })
 	var tested []*Change
 	for _, x := range all {
 		if x.A != nil && x.B != nil {
@@ -257,6 +257,30 @@ func Changes(a, b *Digest) []*Change {
 		x.Significant = true
 	}
 	return all
+}
+
+// namesIn maps each lock system of d to its name in another digest, if the same command has another name there.
+func (d *Digest) namesIn(other *Digest) map[string]string {
+	names, theirs := map[string]string{}, other.systemsByLock()
+	for lock, system := range d.systemsByLock() {
+		if name := theirs[lock]; name != "" && name != system {
+			names[system] = name
+		}
+	}
+	return names
+}
+
+// systemsByLock returns the lock system for each value of --lock, in each world.
+func (d *Digest) systemsByLock() map[[2]string]string {
+	systems := map[[2]string]string{}
+	for _, q := range d.Questions {
+		for _, c := range q.Cells {
+			if t := c.Shown; t != nil && t.Lock != "" {
+				systems[[2]string{t.Lock, t.World}] = c.System
+			}
+		}
+	}
+	return systems
 }
 
 // without returns the lock systems of d that are not in another digest.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/redact"
 	"lockchaos/report/clean"
 	"lockchaos/report/internal/sequence"
 	"lockchaos/results"
@@ -160,7 +161,7 @@ func newJunitCase(t *RunSummary) junitCase {
 		out = append(out, sequence.Text(t.Steps()))
 	}
 	if t.Repeat != "" {
-		say("repeat: %s", t.Repeat)
+		say("repeat: %s", redact.Text(t.Repeat))
 	}
 	text := strings.Join(out, "\n")
 	if t.AsExpected {

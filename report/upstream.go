@@ -13,6 +13,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/history"
 	"lockchaos/internal/duration"
+	"lockchaos/internal/redact"
 	"lockchaos/internal/targets"
 	"lockchaos/locks"
 	"lockchaos/report/clean"
@@ -138,7 +139,7 @@ func (u *upstream) section(title, text string) { fmt.Fprintf(u, "\n### %s\n\n%s"
 
 // indented returns a block of code. Unlike a fence, no text can end it.
 func indented(text string) string {
-	return "    " + strings.ReplaceAll(clean.Text(strings.TrimRight(text, "\n")), "\n", "\n    ") + "\n"
+	return "    " + strings.ReplaceAll(clean.Text(strings.TrimRight(redact.Text(text), "\n")), "\n", "\n    ") + "\n"
 }
 
 // callsInOrder lists the last calls and faults before the harm. It leaves out tries that were only refused, unless
@@ -273,7 +274,7 @@ func (u *upstream) versions() string {
 	lines := []string{"lock: " + u.title() + ", with a lease of " + u.h.Header.TTL.String()}
 	for _, settings := range []map[string]any{u.lock.Settings, u.lock.Options} {
 		for _, name := range slices.Sorted(maps.Keys(settings)) {
-			lines = append(lines, fmt.Sprintf("option: %s=%v", name, settings[name]))
+			lines = append(lines, fmt.Sprintf("option: %s=%v", name, redact.Settings(u.lock.Command, settings)[name]))
 		}
 	}
 	if u.Manifest.Client != "" {

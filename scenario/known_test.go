@@ -60,8 +60,8 @@ func TestExcept(t *testing.T) {
 
 func TestNameOfCommand(t *testing.T) {
 	for command, want := range map[string]string{
-		"python3 locks/semaphore.py fixed": "semaphore-fixed", "python3 my_lock.py": "my-lock", "./host --tries 3": "host-tries-3",
-		"java -cp lib/a.jar MyLock": "mylock", "java -jar host.jar fair": "host-fair", "redis-py": "redis-py",
+		"python3 locks/semaphore.py fixed": "semaphore", "python3 my_lock.py": "my-lock", "./host --tries 3": "host-tries",
+		"java -cp lib/a.jar MyLock": "mylock", "java -jar host.jar --fair": "host-fair", "redis-py": "redis-py",
 	} {
 		if got := selected(t, "locks: ["+command+"]\nscenarios: [single/baseline]")[0].Name; got != want+"/baseline" {
 			t.Errorf("%s: %s", command, got)

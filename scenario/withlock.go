@@ -47,6 +47,9 @@ func ParseLock(text string) (Lock, error) {
 			break
 		}
 	}
+	if len(host.Command) > 1 && variable.MatchString(host.Command[0]) {
+		host.Command = append([]string{"env"}, host.Command...)
+	}
 	if p := oneOf("nodes", string(host.Layout), layouts()); p != nil {
 		return Lock{}, fmt.Errorf("nodes %s", p.message)
 	}
@@ -84,6 +87,9 @@ func ParseLock(text string) (Lock, error) {
 	}
 	return host, nil
 }
+
+// variable matches the start of a word that sets a variable, as in a shell.
+var variable = lazy.Compile(`^[A-Z_][A-Z\d_]*=`)
 
 // nodesAtEnd matches a command that names its nodes as a library does.
 var nodesAtEnd = lazy.Compile(`^(.*[./ ].*):nodes=(\S*)$`)
@@ -165,7 +171,10 @@ const minExternalTTL = locks.Duration(time.Second)
 // expected results stay the same, because every correct lock produces them. Guards that need a
 // fencing token are left out, unless the lock is known to have tokens. The error says why the
 // scenario does not suit the lock.
-func (s *Scenario) WithLock(text string) (*Scenario, error) {
+func (s *Scenario) WithLock(text string) (*Scenario, error) { return s.WithNamedLock(text, "") }
+
+// WithNamedLock is like WithLock, but gives the lock a name, unless that is empty.
+func (s *Scenario) WithNamedLock(text, name string) (*Scenario, error) {
 	l, err := ParseLock(text)
 	if err != nil {
 		return nil, err
@@ -189,7 +198,7 @@ func (s *Scenario) WithLock(text string) (*Scenario, error) {
 		c.Lock.TTL -= c.Lock.TTL % locks.Duration(time.Second)
 	}
 	l.TTL, l.Watchdog = c.Lock.TTL, c.Lock.Watchdog
-	c.Lock, c.Name = l, l.name()+"/"+path.Base(s.Name)
+	c.Lock, c.Name = l, cmp.Or(name, l.name())+"/"+path.Base(s.Name)
 	if err := c.moveFrom(s); err != nil {
 		return nil, cmp.Or(s.lacksReplicas(text, l), err)
 	}
@@ -265,11 +274,18 @@ func (s *Scenario) withoutFences() *Scenario {
 // asked for this scenario by name.
 func WithLocks(list []*Scenario, texts []string, named func(*Scenario) bool) ([]*Scenario, error) {
 	var all []*Scenario
+	var names []string
 	for _, text := range texts {
+		l, err := ParseLock(text)
+		if err != nil {
+			return nil, err
+		}
+		name := Numbered(l.name(), func(name string) bool { return slices.Contains(names, name) })
+		names = append(names, name)
 		var unfit error
 		before := len(all)
 		for _, s := range list {
-			with, err := s.WithLock(text)
+			with, err := s.WithNamedLock(text, name)
 			switch {
 			case err == nil:
 				all = append(all, with)

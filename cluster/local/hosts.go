@@ -18,6 +18,7 @@ import (
 	"lockchaos/cluster/local/process"
 	"lockchaos/host"
 	"lockchaos/internal/gate"
+	"lockchaos/internal/redact"
 )
 
 var _ cluster.HostControl = (*Cluster)(nil)
@@ -36,6 +37,8 @@ type hostProc struct {
 	log  string // path of its log, which contains its standard error
 	from int64  // the offset in the log at which the output of this host begins
 	done chan struct{}
+	// echoes redacts the messages of the host.
+	echoes *strings.Replacer
 	// limitError is set if the host was ended because it exceeded a limit.
 	limitError atomic.Pointer[error]
 
@@ -81,10 +84,12 @@ func (c *Cluster) StartHost(
 // initHost starts the process of a host and sends it init.
 func (c *Cluster) initHost(ctx context.Context, spec cluster.HostSpec, init host.Init, events func(host.Event)) (host.Host, error) {
 	name := spec.Name
+	spec.Settings = init.Options
 	h, err := c.launch(spec, func(in, out *os.File) host.Host { return c.machine.NewHost(name, in, out, events) })
 	if err != nil {
 		return nil, err
 	}
+	init.Echoes = h.echoes
 	reply, err := h.Do(ctx, host.Request{ID: initID, Op: host.OpInit, Init: &init})
 	if err == nil && !reply.OK {
 		err = fmt.Errorf("worker %s rejected init: %w", name, reply.Error)
@@ -178,6 +183,7 @@ func (c *Cluster) spawnHost(
 	cmd.Dir, cmd.Env = spec.Dir, append(process.Environment(c.machine.work.Dir), spec.Env...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = inRead, outWrite, log
 	h := &hostProc{name: spec.Name, log: log.Name(), from: from, done: make(chan struct{}), hasChildren: len(spec.Command) > 0}
+	h.echoes = redact.Echoes(spec.Command, spec.Settings)
 	var p *process.Process
 	if spec.Clock {
 		p, err = c.spawnOnClock(h, cmd)
@@ -208,7 +214,7 @@ func (c *Cluster) spawnHost(
 func (h *hostProc) Do(ctx context.Context, r host.Request) (host.Reply, error) {
 	reply, err := h.Host.Do(ctx, r)
 	if !errors.Is(err, host.ErrEnded) {
-		return reply, err
+		return reply, h.redacted(err)
 	}
 	select {
 	case <-h.done:
@@ -230,14 +236,23 @@ func (h *hostProc) withEnd(err error) error {
 	if excess := h.limitError.Load(); excess != nil {
 		return *excess
 	}
-	end := h.proc.Exit()
+	end, err := h.proc.Exit(), h.redacted(err)
 	if end == "" || err == nil {
 		return err
 	}
-	if line := process.Reason(h.log, h.from); line != "" && !strings.Contains(end, "killed") {
+	if line := process.RedactedReason(h.log, h.from, h.echoes); line != "" && !strings.Contains(end, "killed") {
 		end += fmt.Sprintf("; its log says: %q", line)
 	}
 	return fmt.Errorf("%w (%s)", err, end)
+}
+
+// redacted redacts an error that quotes the output of the host.
+func (h *hostProc) redacted(err error) error {
+	if !errors.Is(err, host.ErrProtocol) {
+		return err
+	}
+	start, quote, _ := strings.Cut(err.Error(), host.ErrProtocol.Error())
+	return fmt.Errorf("%s%w%s", start, host.ErrProtocol, h.echoes.Replace(quote))
 }
 
 // Close asks the host to end. If it has not ended when ctx ends, it is killed.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"lockchaos/cluster"
@@ -59,8 +60,11 @@ func (p *PipedHost) NewInLog() string {
 		return ""
 	}
 	p.read = info.Size()
-	return process.Reason(p.proc.log, from)
+	return process.RedactedReason(p.proc.log, from, p.proc.echoes)
 }
+
+// Echoes returns the value for host.Init.Echoes.
+func (p *PipedHost) Echoes() *strings.Replacer { return p.proc.echoes }
 
 // End kills the host with all its processes.
 func (p *PipedHost) End() error { return errors.Join(p.proc.proc.End(), p.ended.Close()) }

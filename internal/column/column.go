@@ -85,9 +85,9 @@ func Parse(texts []string, s Settings) ([]*Column, error) {
 	}
 	nameByServers(parsed)
 	for _, c := range parsed {
-		for name, n := c.Name, 2; slices.ContainsFunc(all, func(o *Column) bool { return o.Name == c.Name }); n++ {
-			c.Name = fmt.Sprintf("%s-%d", name, n) // such as redlock and "python3 redlock.py"
-		}
+		c.Name = scenario.Numbered(c.Name, func(name string) bool { // such as redlock and "python3 redlock.py"
+			return slices.ContainsFunc(all, func(o *Column) bool { return o.Name == name })
+		})
 		for head, n := c.Head, 2; slices.ContainsFunc(all, func(o *Column) bool { return o.Label() == c.Label() }); n++ {
 			c.Head = fmt.Sprintf("%s-%d", head, n)
 		}

@@ -20,7 +20,7 @@ func TestColumns(t *testing.T) {
 		"etcd":                                   "etcd | etcd | 3 | keepalives give up after 20s, request timeout 1s",
 		"postgres":                               "postgres | postgres | 2 | ",
 		"postgres:hardened":                      "postgres-hardened | hardened postgres | 2 | synchronous standby, keepalives give up after 3s, request timeout 1s",
-		"nodes=5 python3 my.py a:b:hardened":     "my-a-b-hardened | hardened my-a-b | 5 | appendonly yes, noeviction, a restart waits 3s",
+		"nodes=5 python3 my.py a:b:hardened":     "my-hardened | hardened my | 5 | appendonly yes, noeviction, a restart waits 3s",
 		"redisson@4.8.0:nodes=sentinel:hardened": "redisson-4-8-0-watchdog-hardened | Redisson 4.8.0 (nodes=sentinel:hardened) | 3 | appendonly yes, min-replicas-to-write 1, down-after 3s, noeviction, a restart waits 6s",
 	} {
 		c, err := parse(text, usual)

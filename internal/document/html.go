@@ -6,6 +6,8 @@ import (
 	"html"
 	"io"
 	"strings"
+
+	"lockchaos/internal/redact"
 )
 
 // BaseCSS has the colours and fonts of each page of chaos.
@@ -56,10 +58,10 @@ func (p *page) findTargets(all []Block) {
 	}
 }
 
-func safe(text string) string { return html.EscapeString(plain(text)) }
+func safe(text string) string { return html.EscapeString(plain(redact.Text(text))) }
 
 func withCode(text string, hasCode bool) string {
-	return spans(text, hasCode, safe, func(code string) string { return "<code>" + safe(code) + "</code>" })
+	return spans(redact.Text(text), hasCode, safe, func(code string) string { return "<code>" + safe(code) + "</code>" })
 }
 
 // element returns nothing for an empty content, which is HTML already.

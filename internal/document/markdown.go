@@ -7,6 +7,7 @@ import (
 	"lockchaos/internal/lazy"
 	"lockchaos/internal/markdown"
 	"lockchaos/internal/plural"
+	"lockchaos/internal/redact"
 )
 
 // MaxMarkdown is the most bytes of Markdown. GitHub allows 65,536 characters in a comment.
@@ -67,7 +68,7 @@ func (m *marked) blocks(all []Block, level int) {
 var listMarker = lazy.Compile(`^(\d+)?([-+.])( |-)`)
 
 func escaped(text string, hasCode bool) string {
-	text = spans(strings.TrimSpace(text), hasCode, markdown.Text, func(code string) string { return "`" + code + "`" })
+	text = spans(strings.TrimSpace(redact.Text(text)), hasCode, markdown.Text, func(code string) string { return "`" + code + "`" })
 	return listMarker.ReplaceAllString(text, `$1\$2$3`)
 }
 
@@ -99,7 +100,7 @@ func (m *marked) code(c Code) {
 	if c.Label != "" {
 		label = "\n" + escaped(capital(c.Label), false) + ":\n"
 	}
-	if strings.ContainsAny(c.Text, "<`") {
+	if c.Text = redact.Text(c.Text); strings.ContainsAny(c.Text, "<`") {
 		m.add(label + "\n" + escaped(c.Text, false) + "\n")
 	} else {
 		m.add(label + "\n```\n" + plain(c.Text) + "\n```\n")

@@ -7,12 +7,13 @@ import (
 	"strings"
 
 	"lockchaos/internal/lazy"
+	"lockchaos/internal/redact"
 	"lockchaos/report/clean"
 )
 
 // Text returns one line that shows no markup, formula, link or mention, also in a table.
 func Text(s string) string {
-	return version.ReplaceAllString(escapes.Replace(clean.Line(s, math.MaxInt)), "$1@$2")
+	return version.ReplaceAllString(escapes.Replace(clean.Line(redact.Text(s), math.MaxInt)), "$1@$2")
 }
 
 // version matches the @ in redis-py@5.0.1. It is no mention, and a reader may copy it from the plain file.
@@ -31,7 +32,7 @@ func Code(s string) string {
 	if s == "" {
 		return ""
 	}
-	s, fence := clean.Line(s, math.MaxInt), "`"
+	s, fence := clean.Line(redact.Text(s), math.MaxInt), "`"
 	for strings.Contains(s, fence) {
 		fence += "`"
 	}

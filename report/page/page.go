@@ -18,6 +18,7 @@ import (
 	"lockchaos/checker/timeline"
 	"lockchaos/internal/document"
 	"lockchaos/internal/program"
+	"lockchaos/internal/redact"
 	"lockchaos/report"
 	"lockchaos/report/clean"
 	"lockchaos/report/drawing"
@@ -316,7 +317,7 @@ func number(t *report.RunSummary, tl *timeline.Timeline) []piece {
 // clauseBreaks matches the boundaries between the clauses of a story.
 var clauseBreaks = regexp.MustCompile(`; |, | and |: `)
 
-func plain(s string) string { return clean.Line(s, maxWords) }
+func plain(s string) string { return clean.Line(redact.Text(s), maxWords) }
 
 // word shortens a name for a heading or a table.
 func word(s string) string { return clean.Line(s, 120) }

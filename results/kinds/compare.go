@@ -1,7 +1,11 @@
 package kinds
 
 import (
+	"slices"
+	"strings"
+
 	"lockchaos/explore"
+	"lockchaos/internal/redact"
 	"lockchaos/report"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -29,11 +33,19 @@ func Compare(a, b *results.Result, runsOf func(*results.Result) (*report.Digest,
 	return x, nil
 }
 
-// PartLike returns the first part of r that answers the same question as another one, or nil.
+// PartLike returns the first part of r that answers the same question as another one, or nil. The name of a search
+// lacks the values of its adapter, and an earlier release had them in it. So its lock counts before its name.
 func PartLike(r, other *results.Result) *results.Result {
-	for _, p := range r.Leaves() {
-		if p.Kind == other.Kind && (p.Kind == results.KindRun || p.Title() == other.Title()) {
-			return p
+	lock := strings.Join(locksOf(other.Call), "")
+	sameName := func(p *results.Result) bool { return p.Kind == results.KindRun || p.Title() == other.Title() }
+	sameLock := func(p *results.Result) bool {
+		return p.Kind == results.KindExplore && other.Name != "" && redact.Lock(lock) != lock && slices.Equal(locksOf(p.Call), locksOf(other.Call))
+	}
+	for _, fits := range []func(*results.Result) bool{func(p *results.Result) bool { return sameLock(p) && sameName(p) }, sameLock, sameName} {
+		for _, p := range r.Leaves() {
+			if p.Kind == other.Kind && fits(p) {
+				return p
+			}
 		}
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"lockchaos/internal/input"
+	"lockchaos/internal/redact"
 	"lockchaos/report/page"
 	"lockchaos/results"
 )
@@ -81,6 +82,7 @@ func readCall(fsys fs.FS, dir string) (*results.Result, error) {
 // withData completes what a call has recorded about itself. The worse of the record and the data counts.
 func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
 	r := &call
+	r.Lock = redact.Lock(r.Lock)
 	if r.Parts != nil || r.Elsewhere != nil {
 		r.Parts, r.Page = append([]*results.Result{}, r.Parts...), page.File
 		for i, planned := range r.Parts {
@@ -103,6 +105,7 @@ func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
 	if !data.Complete {
 		r.Lacks(data.Gap)
 	}
+	renameLocks(r)
 	return settled(r)
 }
 

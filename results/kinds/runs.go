@@ -11,6 +11,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/input"
 	"lockchaos/internal/prose"
+	"lockchaos/internal/redact"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/runner"
@@ -31,7 +32,7 @@ func readSummary(text []byte) (*results.Result, error) {
 	r.EndsWith(sum.ExitCode)
 	for _, a := range sum.Runs {
 		r.Page = page.File
-		r.Lock = cmp.Or(r.Lock, results.Unversioned(a.Lock)) // the canary keeps its own lock
+		r.Lock = cmp.Or(r.Lock, redact.Lock(results.Unversioned(a.Lock))) // the canary keeps its own lock
 		if a.Trust != nil && a.Trust.Missing != "" {
 			r.Lacks(a.Trust.Missing)
 		}

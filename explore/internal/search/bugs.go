@@ -9,6 +9,7 @@ import (
 	"lockchaos/explore/internal/bug"
 	"lockchaos/explore/internal/cause"
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/redact"
 	"lockchaos/libraries"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -128,7 +129,7 @@ func (r *Report) Title() string {
 	timeouts := "default timeouts"
 	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
 		if name != stepping.OwnTimeouts {
-			words = append(words, name+"="+library.Spell(name, s.Options[name]))
+			words = append(words, name+"="+library.Spell(name, redact.Settings(s.Command, s.Options)[name]))
 			timeouts = "otherwise defaults"
 		}
 	}

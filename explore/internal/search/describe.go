@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lockchaos/explore/internal/stepping"
+	"lockchaos/internal/redact"
 	"lockchaos/report/page"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -60,7 +61,7 @@ func (r *Report) Heading() *results.Result {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
 		if name != stepping.OwnTimeouts {
-			words = append(words, fmt.Sprintf("%s=%v", name, s.Options[name]))
+			words = append(words, fmt.Sprintf("%s=%v", name, redact.Settings(s.Command, s.Options)[name]))
 		}
 	}
 	if r.Only != nil {

@@ -55,7 +55,7 @@ func (s *stage) Launch(index int) (nodes []string, password string, err error) {
 }
 
 func (s *stage) spawn(name string) error {
-	spec := cluster.HostSpec{Name: name, Command: s.subject.Command}
+	spec := cluster.HostSpec{Name: name, Command: s.subject.Command, Settings: s.subject.Options}
 	switch {
 	case s.west:
 		spec.Env, s.west = []string{"TZ=Etc/GMT+2"}, false
@@ -182,6 +182,9 @@ func (s *stage) Ask(index int, r host.Request) {
 
 func (s *stage) send(h *client, r host.Request) {
 	r.Client = h.name
+	if r.Init != nil {
+		r.Init.Echoes = h.Echoes()
+	}
 	line, err := h.lines.Encode(r)
 	s.err, h.stirred = errors.Join(s.err, err), true
 	_, _ = h.In.Write(line) // the end of its output reports a host that has ended

@@ -17,6 +17,7 @@ import (
 	"lockchaos/examples/hosts"
 	"lockchaos/explore"
 	"lockchaos/internal/program"
+	"lockchaos/internal/redact"
 	"lockchaos/libraries"
 	"lockchaos/report/clean"
 	"lockchaos/scenario"
@@ -41,6 +42,9 @@ func Check(command []string) error {
 func Find(command []string) error {
 	if len(command) == 0 || command[0] == cluster.Self {
 		return nil
+	}
+	if slices.ContainsFunc(command, func(word string) bool { return strings.HasSuffix(word, redact.Mark) }) {
+		return fmt.Errorf("cannot start your adapter: its command lacks a value. Write that in place of %s", redact.Mark)
 	}
 	if _, err := exec.LookPath(command[0]); err != nil {
 		return fmt.Errorf("cannot start your adapter: %w", err)

@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/column"
 	"lockchaos/internal/input"
 	"lockchaos/internal/program"
+	"lockchaos/internal/redact"
 	"lockchaos/inventory"
 	"lockchaos/results"
 	"lockchaos/scenario"
@@ -53,6 +54,11 @@ func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, e
 	for i, s := range suite.Searches {
 		s.Lock = commandBeside(suite, s.Lock)
 		heading, wrong := planSearch(suite, s)
+		if wrong == nil && s.Name == "" && redact.Lock(s.Lock) != s.Lock { // its name lacks the values that tell it apart
+			heading.Name = scenario.Numbered(heading.Name, func(name string) bool {
+				return slices.ContainsFunc(parts, func(p Part) bool { return p.Name == name }) || slices.ContainsFunc(suite.Searches[i+1:], hasName(name))
+			})
+		}
 		if err := add(fmt.Sprintf("searches[%d]", i), heading, wrong); err != nil {
 			return nil, err
 		}
@@ -76,6 +82,14 @@ func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, e
 		parts[len(parts)-1].hammer = planned
 	}
 	return parts, nil
+}
+
+// hasName matches a search that gets a name without a number.
+func hasName(name string) func(scenario.Search) bool {
+	return func(s scenario.Search) bool {
+		l, err := scenario.ParseLock(s.Lock)
+		return s.Name == name || s.Name == "" && err == nil && redact.Lock(s.Lock) == s.Lock && l.Family() == name
+	}
 }
 
 // filesBeside returns the locks with the path of each config= relative to the suite, and see commandBeside.
