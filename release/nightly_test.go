@@ -83,6 +83,8 @@ func TestNightlyJobsTellOfABugOnce(t *testing.T) {
 	runNights(t, []night{
 		{about: "a wrong suite before the first night", lock: "singel", says: "chaos run ended with exit code 64"},
 		{about: "the first night", lock: buggy, says: "NO BASELINE"},
+		{about: "the bug is not accepted", lock: buggy, says: "NO BASELINE"},
+		{about: "the team accepts it", lock: buggy, accept: true, passes: true, says: "ACCEPTED"},
 		{about: "an old bug", lock: buggy, passes: true, says: notWorse},
 		{about: "an old bug, and a host that ends", lock: buggy, more: "  - {name: other, lock: sh locks/ends.sh}\n", says: "INCONCLUSIVE"},
 		{about: "an old bug, and a run that proves nothing", lock: buggy, scenario: "needs: {after: {grants: 1000}}\n", accept: true, says: "INCONCLUSIVE"},

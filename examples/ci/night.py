@@ -4,7 +4,7 @@ Usage: python3 night.py CHAOS run SUITE [FLAG...]
 
 It compares tonight with two earlier nights in results/baseline, which the job must keep, as it keeps results/runs:
   passed    the last night that passed. It shows a bug that was fixed and has come back.
-  accepted  the first night, or the last one with LOCKS_ACCEPT=true. It shows a rate that rises in small steps.
+  accepted  the first night that passed, or the last one with LOCKS_ACCEPT=true. It shows a rate that rises in small steps.
 A night that got worse replaces neither, so the job fails until somebody fixes or accepts the change.
 The verdict goes to standard error and to results/night.md. Standard output is that of chaos run.
 """
@@ -69,16 +69,16 @@ def judge(chaos: str, ran: int, night: Optional[Path]) -> Tuple[int, str]:
     if os.environ.get("LOCKS_ACCEPT") == "true":
         keep(night, PASSED, ACCEPTED)
         return 0, f"**ACCEPTED**: tonight is the new baseline.\n\n{changes if baselines else ''}"
+    accept = "To make tonight's result the baseline, run the job with LOCKS_ACCEPT=true: tick Accept on GitHub, or start locks-accept on GitLab."
     if not baselines:
+        first = "**NO BASELINE**: this is the first night, or the cache was lost."
+        if ran != 0:  # a lost cache must not turn a regression into the baseline
+            return WORSE, f"{first} The job fails each night until the suite passes. {accept}"
         keep(night, PASSED, ACCEPTED)
-        first = "**NO BASELINE**: this is the first night, or the cache was lost. Tonight is the new baseline."
-        if ran == 0:
-            return 0, first
-        return WORSE, f"{first} Read its failures now, because they will not fail the job again."
+        return 0, f"{first} Tonight is the new baseline."
     if code == 0:
         keep(night, PASSED)
         return 0, "**NOTHING GOT WORSE.**" + (" A failure below was in the baseline too." if ran != 0 else "")
-    accept = "To make tonight's result the baseline, run the job with LOCKS_ACCEPT=true: tick Accept on GitHub, or start locks-accept on GitLab."
     if code == WORSE:
         return code, f"**WORSE**: the job fails each night until this is fixed. {accept}\n\n{changes}"
     return code, inconclusive("compare", code, changes) + f"\n\nHave you changed the suite? {accept}"
