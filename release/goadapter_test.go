@@ -28,12 +28,13 @@ func TestGoAdapterFromNightToReplay(t *testing.T) {
 
 	j.write(t, "internal/scripts/scripts.go", "package scripts\n\nconst Release = `return redis.call('DEL', KEYS[1])`\n")
 	j.must(t, `sed -i.good -e 's/Eval(releaseScript/Eval(scripts.Release/' -e 's|^import (|& "example.com/shop/internal/scripts"|' locks/lockhost/my_lock.go`)
+	j.must(t, "git init -q && git add go.mod internal locks/lockhost/*.go && git commit -qm a")
 	j.follow(t, guideStep{text: ". locks/setup.sh; python3 locks/night.py chaos run locks/suite.yaml # ends with 1", shown: "**WORSE**"})
 
 	colleague := reader(t, program)
-	colleague.must(t, "cp "+filepath.Join(j.dir, "results/failures/1-*.zip")+" bug.zip && python3 -m zipfile -e bug.zip bug")
-	colleague.follow(t, guideStep{text: "chaos replay bug || [ $? = 64 ]", shown: "go build would compile them … nothing ran"})
-	if exists(filepath.Join(colleague.dir, "bug/host/locks/lockhost/host")) {
+	colleague.must(t, "git clone -q "+j.dir+" . && cp "+filepath.Join(j.dir, "results/failures/1-*.zip")+" bug.zip && python3 -m zipfile -e bug.zip bug")
+	colleague.follow(t, guideStep{text: "chaos replay bug || [ $? = 64 ]", shown: "go build would compile the package ./locks/lockhost … nothing ran"})
+	if exists(filepath.Join(colleague.dir, "bug/host")) || exists(filepath.Join(colleague.dir, "locks/lockhost/host")) {
 		t.Error("the program was packed, or built without consent")
 	}
 	version := "Go " + strings.TrimPrefix(runtime.Version(), "go")

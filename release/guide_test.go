@@ -134,8 +134,8 @@ func TestGuide(t *testing.T) {
 				colleague.follow(t, s)
 			}
 			if language == "Go" {
-				reader(t, program).follow(t, guideStep{
-					text:  "chaos replay --yes " + filepath.Join(colleague.dir, "bug.zip"),
+				colleague.follow(t, guideStep{
+					text:  "chaos replay --yes bug.zip",
 					shown: "The saved run had Go 1.… github.com/go-redsync/redsync/v4 v4.18.1, github.com/redis/go-redis/v9 v9.… the outcome is the same",
 				})
 			}

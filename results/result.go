@@ -52,6 +52,8 @@ type Result struct {
 	Started time.Time `json:"started,omitzero"`
 	// Commit is that of the user's repository, if the call began in one.
 	Commit string `json:"commit,omitempty"`
+	// Clean is set if no file of that commit had changed.
+	Clean bool `json:"clean,omitempty"`
 	// Call has the arguments of chaos that repeat a search, a comparison or a part of a suite.
 	Call []string `json:"call,omitempty"`
 

@@ -39,7 +39,7 @@ expect: {none: {outcome: violated}}
 	s.chaos("explore", "--lock", "python3 my_lock.py", "--only", "contention,lost-reply", "--depth", "1", "--results", "search").run(t)
 	s.chaos("explore", "--lock", "redsync-single", "--only", "contention,lost-reply", "--depth", "1", "--results", "built-in").run(t)
 	for _, kind := range []string{"run", "search"} {
-		s.chaos("report", s.run(kind), "-o", kind+".zip").expect(t, 0)
+		s.chaos("report", s.run(kind), "-o", kind+".zip", "--include", "my_lock.py").expect(t, 0)
 		z, err := zip.OpenReader(filepath.Join(s.dir, kind+".zip"))
 		if err != nil {
 			t.Fatal(err)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -85,7 +86,7 @@ func refuseFailureFiles(paths ...string) error {
 
 // saveFailure saves the run at path as one file, and lists its contents. A round of a hammer gives a further file
 // for each further kind of incident, unless kind names one.
-func saveFailure(out io.Writer, path, file, kind string, include []string) error {
+func saveFailure(out io.Writer, path, file, kind string, extras failure.Extras) error {
 	if err := refuseFailureFiles(path); err != nil {
 		return err
 	}
@@ -98,7 +99,7 @@ func saveFailure(out io.Writer, path, file, kind string, include []string) error
 		return exit.Usage(err)
 	}
 	if len(incidents) == 0 {
-		return saveOne(out, dir, file, include, nil)
+		return saveOne(out, dir, file, extras, nil)
 	}
 	files := []string{file}
 	for _, x := range incidents[1:] {
@@ -110,7 +111,7 @@ func saveFailure(out io.Writer, path, file, kind string, include []string) error
 	}
 	listing := out
 	for i, x := range incidents {
-		if err := saveOne(listing, dir, files[i], include, &x); err != nil {
+		if err := saveOne(listing, dir, files[i], extras, &x); err != nil {
 			return err
 		}
 		listing = io.Discard // the further files have the same contents
@@ -119,8 +120,8 @@ func saveFailure(out io.Writer, path, file, kind string, include []string) error
 	return nil
 }
 
-func saveOne(out io.Writer, dir, file string, include []string, about *results.Incident) error {
-	p, err := failure.Pack(dir, filepath.Base(file), include, about)
+func saveOne(out io.Writer, dir, file string, extras failure.Extras, about *results.Incident) error {
+	p, err := failure.Pack(context.Background(), dir, filepath.Base(file), extras, about)
 	if err != nil {
 		return exit.Usage(err)
 	}
@@ -141,7 +142,7 @@ func saveOne(out io.Writer, dir, file string, include []string, about *results.I
 
 // saveCause saves one incident of a run under a name that lacks its extension.
 func saveCause(run, name string, about results.Incident) (file string, err error) {
-	return name + failure.Extension, saveOne(io.Discard, run, name+failure.Extension, nil, &about)
+	return name + failure.Extension, saveOne(io.Discard, run, name+failure.Extension, failure.Extras{}, &about)
 }
 
 // saveNewFailures saves each failure of a comparison that has a run as one file in dir.
@@ -154,7 +155,7 @@ func saveNewFailures(out io.Writer, failures []report.Failure, dir string) (errs
 			return exit.Usage(fmt.Errorf("--save: %w", err))
 		}
 		name := fmt.Sprintf("%d-%.100s%s", i+1, failure.FileWord(f.Part+" "+f.Name), failure.Extension)
-		errs = errors.Join(errs, saveFailure(out, f.Dir, filepath.Join(dir, name), f.Incident, nil))
+		errs = errors.Join(errs, saveFailure(out, f.Dir, filepath.Join(dir, name), f.Incident, failure.Extras{}))
 	}
 	return errs
 }

@@ -27,11 +27,12 @@ type replayFlags struct {
 	replay.Replay
 	far     remoteFlags
 	options []string
+	values  []string
 }
 
-const replayHelp = `replay repeats a saved run with the same scenario, seed and options. It also repeats a test case that chaos explore has saved, or a failure file. A failure file is a zip file with one run, which you can replay on another machine. To create one, use chaos report RUN -o FILE.zip.
+const replayHelp = `replay repeats a saved run with the same scenario, seed and options. It also repeats a test case that chaos explore has saved, or a failure file. A failure file is a zip file with one run, which you can replay on another machine. To create one, use chaos report RUN -o FILE.zip. Replay the file of an adapter in a clone of its repository.
 
-To check a fix, name the fixed lock with --lock. If random faults made the failure, the saved lock must also run, as a control. For a sender's own code, that needs your consent.
+To check a fix, name the fixed lock with --lock. If random faults made the failure, the saved lock must also run, as a control. A sender's own code then runs in a temporary export of its commit, and needs your consent.
 
 Exit codes without --lock:
   0    The result is the same as the saved one.
@@ -69,11 +70,15 @@ func replayCommand() *cobra.Command {
 			if failure.Is(r.Source) {
 				return r.failureFile(cmd.Context(), r.Source)
 			}
+			if r.values != nil {
+				return exit.Usage(errors.New("--value needs a failure file: a saved run has its values"))
+			}
 			return r.path(cmd.Context(), args[0])
 		},
 	}
 	cmd.Flags().StringVar(&r.Lock, "lock", "", "replay with this lock instead of the saved one: a built-in lock, a library as NAME@VERSION, or the command of your own lock")
 	cmd.Flags().StringArrayVar(&r.options, "option", nil, optionHelp)
+	cmd.Flags().StringArrayVar(&r.values, "value", nil, "a value of the adapter that the failure file lacks; repeat it for each value, in their order")
 	cmd.Flags().BoolVar(&r.Yes, "yes", false, yesHelp)
 	r.far.add(cmd.Flags())
 	return cmd
@@ -85,9 +90,13 @@ func (r *replayFlags) failureFile(ctx context.Context, file string) (err error) 
 		return err
 	}
 	defer r.File.Close()
+	own, _ := scenario.ParseLock(r.Lock) // the replay reports a wrong lock
+	if err := r.File.Supply(r.values, own.Command); err != nil {
+		return exit.Usage(err)
+	}
 	err = r.path(ctx, r.File.Run)
 	if e, ok := errors.AsType[*exit.Error](err); ok && r.RanStranger && e.Code >= results.ExitUsage && ctx.Err() == nil {
-		e.Err = fmt.Errorf("%w\nIf a package or a file is missing, replay in your own copy of the project, with its packages installed. The sender can add a file with --include", e.Err)
+		e.Err = fmt.Errorf("%w\nIf a package or a file is missing, replay in your own copy of the project, with its packages installed. %s", e.Err, r.File.AskForCode())
 	}
 	return err
 }
@@ -184,7 +193,7 @@ func (r *replayFlags) onServers(ctx context.Context, saved *replay.Saved) error 
 		return exit.JoinShutdown(exit.Usage(cmp.Or(context.Cause(ctx), err)), end())
 	}
 	r.PrepareControl = func() error {
-		return r.Prepare(ctx, failure.Command(&saved.Manifest), saved.Manifest.HostFolder(saved.Dir))
+		return r.PrepareAsControl(ctx, failure.Command(&saved.Manifest), saved.Manifest.HostFolder(saved.Dir))
 	}
 	return exit.JoinShutdown(r.Again(saved, func(run runner.Run, w io.Writer) error { return run.Do(ctx, world, w) }), end())
 }

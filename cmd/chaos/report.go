@@ -15,6 +15,7 @@ import (
 	"lockchaos/cmd/chaos/internal/failure"
 	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/nearest"
+	"lockchaos/internal/redact"
 	"lockchaos/results/kinds"
 	"lockchaos/serve"
 )
@@ -38,11 +39,11 @@ func formatOf(cmd *cobra.Command, format, file string) (string, error) {
 
 const reportHelp = `report shows saved results again, in the format that you choose. Name the directory of a result or of one run, or a failure file. The word "latest" stands for the newest result in results/runs.
 
-With -o FILE.zip, report saves one run as a failure file. A colleague can read that file with chaos report, and repeat the run with chaos replay.`
+With -o FILE.zip, report saves one run as a failure file. A colleague can read that file with chaos report, and repeat the run with chaos replay. The file names your commit, and has none of your files unless you name them with --include.`
 
 func reportCommand() *cobra.Command {
 	var format, file, incident string
-	var include []string
+	var extras failure.Extras
 	var verbose bool
 	names := show.Formats()
 	cmd := &cobra.Command{
@@ -55,13 +56,16 @@ func reportCommand() *cobra.Command {
   chaos report results/runs/ID/single.hammer/none/t1 -o failure.zip`,
 		Args: needsArgs("a directory with results, or latest", 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if extras.Values {
+				redact.ShowValues()
+			}
 			if trend, _ := cmd.Flags().GetBool("trend"); trend {
 				return writeTrend(cmd, args, file)
 			}
 			if filepath.Ext(file) == failure.Extension && len(args) == 1 && !cmd.Flags().Changed("format") {
-				return saveFailure(cmd.OutOrStdout(), args[0], file, incident, include)
+				return saveFailure(cmd.OutOrStdout(), args[0], file, incident, extras)
 			}
-			if include != nil {
+			if extras.Include != nil {
 				return exit.Usage(errors.New("--include needs one run, and -o FILE" + failure.Extension))
 			}
 			if incident != "" {
@@ -92,7 +96,8 @@ func reportCommand() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&format, "format", "terminal", "the format of the output: "+strings.Join(names, ", ")+"; without this flag, the extension of the file in --output decides")
 	cmd.Flags().StringVarP(&file, "output", "o", "", "the file to write to; a name that ends in .zip saves a failure file (default: standard output)")
-	cmd.Flags().StringArrayVar(&include, "include", nil, "with -o FILE.zip: also pack this file or folder, because your own lock needs it; may be repeated")
+	cmd.Flags().StringArrayVar(&extras.Include, "include", nil, "with -o FILE.zip: pack this file or folder of your adapter, but never a hidden file or a private key; may be repeated")
+	cmd.Flags().BoolVar(&extras.Values, "show-values", false, "keep the values of your adapter's flags and variables in the page or the failure file")
 	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a run of hammer: save only the failure under this fault, such as partition (default: one zip file for each kind of failure)")
 	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of explore, show every cause with all its commands; for a result of hammer or versus, show all tables and notes")
 	cmd.Flags().Bool("trend", false, "write an HTML page that shows how the results in a directory have changed over time")

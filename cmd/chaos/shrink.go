@@ -189,5 +189,5 @@ func (s *shrinking) saveFailure(small *scenario.Scenario, seed int64) error {
 	if s.k.Incidents != nil {
 		kind = s.k.Kind
 	}
-	return saveFailure(s.out, filepath.Join(dir, key.Path()), s.file, kind, nil)
+	return saveFailure(s.out, filepath.Join(dir, key.Path()), s.file, kind, failure.Extras{})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/cmd/chaos/internal/exit"
+	"lockchaos/cmd/chaos/internal/git"
 	"lockchaos/cmd/chaos/internal/show"
 	"lockchaos/internal/gate"
 	"lockchaos/internal/input"
@@ -24,7 +25,7 @@ func Begin(r *results.Result, root, into string) (err error) {
 		r.Started = time.Now()
 	}
 	if into == "" {
-		r.Commit = commit()
+		r.Commit, r.Clean = git.Head()
 		r.Dir, err = results.NewBatch(root, r.Started)
 	} else {
 		planned := kinds.Open(into)

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/redact"
 )
 
 // borrow links what a failure file lacks on purpose from the receiver's own project: packages, settings and data. It
@@ -29,13 +31,23 @@ func (o *Opened) borrow(root *os.Root) {
 		switch {
 		case own == "":
 			continue
-		case isInterpreter(own): // a virtual environment works only in its own place
-			o.programs = filepath.Dir(own)
+		case o.useInterpreter(name):
 		case root.MkdirAll(path.Dir(name), 0o700) != nil || root.Symlink(own, name) != nil: // the name is taken
 			continue
 		}
 		o.HostFiles = append(o.HostFiles, Entry{Name: name, Remark: "not in the file, so it uses your " + own})
 	}
+}
+
+// useInterpreter reports whether a name is an interpreter of the receiver's project. Its virtual environment works
+// only in its own place.
+func (o *Opened) useInterpreter(name string) bool {
+	own := receiversFile(name)
+	if !redact.IsLauncher(filepath.Base(own)) || !isFile(own) {
+		return false
+	}
+	o.programs = filepath.Dir(own)
+	return true
 }
 
 // receiversFile looks for a name in the working folder and above it. It returns "" if there is none.

@@ -3,14 +3,13 @@
 //	failure.json   the format, its version, and the list of contents
 //	report.md      a report for an issue tracker
 //	run/           manifest, scenario, history and verdict
-//	host/          the files of the host, unless it comes with this program
+//	host/          the files that the sender has named with --include
 package failure
 
 import (
 	"encoding/json"
 	"slices"
 
-	"lockchaos/cluster"
 	"lockchaos/examples/hosts"
 	"lockchaos/internal/input"
 	"lockchaos/libraries"
@@ -22,7 +21,7 @@ const Extension = ".zip"
 
 const (
 	format  = "lockchaos-failure"
-	version = 1
+	version = 2 // version 1 had the code of an adapter, and the values that did not look secret
 
 	indexFile  = "failure.json"
 	reportFile = "report.md"
@@ -47,6 +46,14 @@ type index struct {
 	Format  string  `json:"format"`
 	Version int     `json:"version"`
 	Files   []Entry `json:"files"`
+	// Commit is that of the sender's repository. Dirty is set if the adapter may have differed from it.
+	Commit string `json:"commit,omitempty"`
+	Dirty  bool   `json:"dirty"`
+	// Folder leads from the top of the project to the folder in which the adapter ran. Run and Include lead from there
+	// to the run and to the files of --include.
+	Folder  string   `json:"folder,omitempty"`
+	Run     string   `json:"run,omitempty"`
+	Include []string `json:"include,omitempty"`
 	// LeftOut names what the host needs from the receiver's project. PythonPath has the folders of its modules.
 	LeftOut    []string `json:"left_out,omitempty"`
 	PythonPath []string `json:"python_path,omitempty"`
@@ -85,17 +92,8 @@ func lockOf(m *results.Manifest) (lock, error) {
 	return options.Lock, err
 }
 
-// hasOwnFiles reports whether the user has written the host.
-func (l lock) hasOwnFiles() bool { return len(l.Command) > 0 && l.Command[0] != cluster.Self }
-
 // Command returns the command of the host of a saved run, or nil.
 func Command(m *results.Manifest) []string {
 	l, _ := lockOf(m) // the replay reports wrong options
 	return l.Command
-}
-
-// NamesFiles reports whether a command names a file or a folder that exists in folder.
-func NamesFiles(command []string, folder string) bool {
-	h, err := findHost(lock{Command: command}, folder, nil)
-	return err == nil && len(h.needed) > 0
 }

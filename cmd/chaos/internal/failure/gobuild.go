@@ -1,23 +1,37 @@
 package failure
 
 import (
+	"cmp"
 	"context"
 	"debug/buildinfo"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"lockchaos/internal/input"
+	"lockchaos/internal/subprocess"
 )
 
-// A Go adapter travels as source, because its program contains each file of settings, and runs on one kind of machine.
+// A replay builds a Go adapter, because its program contains each file of settings, and runs on one kind of machine.
 
-// goBuild says how a replay builds a Go adapter. Its paths start at the root of the host.
+// goBuild says how a replay builds a Go adapter. Its paths start at the top of the project.
 type goBuild struct {
 	// Program is in the folder of its main package.
 	Program string `json:"program"`
 	Tags    string `json:"tags,omitempty"`
+}
+
+// from returns the same build for paths that start at a folder of the project. b may be nil.
+func (b *goBuild) from(folder string) *goBuild {
+	if b == nil || !below("/"+folder, "/"+b.Program) {
+		return b
+	}
+	return &goBuild{Program: relative("/"+folder, "/"+b.Program), Tags: b.Tags}
 }
 
 // goProgram is a compiled Go adapter.
@@ -28,31 +42,56 @@ type goProgram struct {
 	versions []string
 }
 
-// addGoProgram reports whether a file is a Go program whose source it has added in its place.
-func (h *host) addGoProgram(file string) bool {
+// goProgram describes a file if it is a Go program, and looks for its main package in the project.
+func (p *project) goProgram(file string) goProgram {
 	info, err := buildinfo.ReadFile(file)
-	if err != nil || h.built.file != "" {
-		return false
+	if err != nil {
+		return goProgram{}
 	}
-	h.built = goProgram{file: file, versions: versionsOf(info)}
+	built := goProgram{file: file, versions: versionsOf(info)}
 	for _, setting := range info.Settings {
 		if setting.Key == "-tags" {
-			h.built.tags = setting.Value
+			built.tags = setting.Value
 		}
 	}
-	beside, _ := h.goModules(filepath.Dir(file))
-	here, _ := h.goModules(h.folder)
-	sources := []string{goFolder(beside, info.Path), goFolder(here, info.Path)}
-	if isFile(filepath.Join(filepath.Dir(file), "hostkit.go")) { // a program that was built from a list of files names no package
-		sources = append(sources, filepath.Dir(file))
+	var sources []string
+	for _, dir := range []string{filepath.Dir(file), p.folder} {
+		manifest := above(dir, p.root, "go.mod")
+		data, _ := input.Source.ReadRegular(manifest) // a missing file names no module
+		if rest, ok := strings.CutPrefix(info.Path+"/", modfile.ModulePath(data)+"/"); ok {
+			sources = append(sources, filepath.Join(filepath.Dir(manifest), rest))
+		}
 	}
-	i := slices.IndexFunc(sources, func(dir string) bool { return goFiles(dir) != nil })
-	if i < 0 || slices.Contains(h.included, file) {
-		return false
+	for _, dir := range append(sources, filepath.Dir(file)) { // a program that was built from a list of files names no package
+		if built.source == "" && goFiles(dir) != nil && below(p.root, dir) {
+			built.source = dir
+		}
 	}
-	h.built.source = sources[i]
-	h.addAll(goFiles(sources[i]))
-	return true
+	return built
+}
+
+// above returns the nearest file of a name in dir or above it, up to top. It returns "" if there is none.
+func above(dir, top, name string) string {
+	for ; below(top, dir); dir = filepath.Dir(dir) {
+		if file := filepath.Join(dir, name); isFile(file) {
+			return file
+		}
+		if dir == top {
+			break
+		}
+	}
+	return ""
+}
+
+// goFiles returns the source of the package in dir, without its tests.
+func goFiles(dir string) (files []string) {
+	entries, _ := os.ReadDir(dir) // a missing folder has none
+	for _, e := range entries {
+		if filepath.Ext(e.Name()) == ".go" && !strings.HasSuffix(e.Name(), "_test.go") {
+			files = append(files, filepath.Join(dir, e.Name()))
+		}
+	}
+	return files
 }
 
 // versionsOf names Go, and each module of a program that does not come from a folder.
@@ -72,9 +111,6 @@ func versionsOf(info *buildinfo.BuildInfo) []string {
 // rebuilt returns the place in which a replay builds the program.
 func (p goProgram) rebuilt() string { return filepath.Join(p.source, filepath.Base(p.file)) }
 
-// Builds reports whether the program of the host exists only after Build.
-func (o *Opened) Builds() bool { return o.index.GoBuild != nil }
-
 // Build builds a Go adapter. Call it only after the consent.
 func (o *Opened) Build(ctx context.Context, out io.Writer) error {
 	b := o.index.GoBuild
@@ -83,15 +119,9 @@ func (o *Opened) Build(ctx context.Context, out io.Writer) error {
 	}
 	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-tags="+b.Tags, "-o="+filepath.Base(b.Program))
 	cmd.Dir = filepath.Join(o.Host, filepath.Dir(b.Program))
-	cmd.Env = append(cmd.Environ(), "GOWORK=off", "GODEBUG=embedfollowsymlinks=1") // borrow makes links
-	hasModule := false
-	for _, f := range o.HostFiles {
-		hasModule = hasModule || filepath.Base(f.Name) == "go.mod"
-		if filepath.Base(f.Name) == "go.work" {
-			cmd.Env = append(cmd.Env, "GOWORK="+filepath.Join(o.Host, f.Name))
-		}
-	}
-	if !hasModule {
+	cmd.SysProcAttr = subprocess.Attributes()
+	cmd.Env = append(cmd.Environ(), "GOWORK="+cmp.Or(above(cmd.Dir, o.Host, "go.work"), "off"), "GODEBUG=embedfollowsymlinks=1") // borrow makes links
+	if above(cmd.Dir, o.Host, "go.mod") == "" {
 		cmd.Args = append(cmd.Args, goFiles(cmd.Dir)...)
 	}
 	fmt.Fprintln(out, "Building the adapter with go build.")

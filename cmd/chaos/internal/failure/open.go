@@ -1,13 +1,11 @@
 package failure
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -39,35 +37,17 @@ func Is(file string) bool {
 type Opened struct {
 	// Root holds one batch, as a directory of results does. Run is the directory of its only run.
 	Root, Run string
-	// Host is the folder for the files of the host, which HostFiles lists. UnpackHost fills it.
+	// Host is the folder for the files of the host, which HostFiles lists. Restore fills it.
 	Host      string
 	HostFiles []Entry
 
 	temporary string
 	packed    map[string]content // the files of the host
 	index     index
-	programs  string // the folder of the receiver's virtual environment, or ""
-}
-
-// UnpackHost writes the files of the host. Only a replay needs them.
-func (o *Opened) UnpackHost(ctx context.Context) error {
-	root, err := os.OpenRoot(o.Host)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	for name, c := range o.packed {
-		if ctx.Err() != nil {
-			return context.Cause(ctx)
-		}
-		if err := errors.Join(root.MkdirAll(path.Dir(name), 0o700), root.WriteFile(name, c.data, c.mode())); err != nil {
-			return err
-		}
-	}
-	if len(o.packed) > 0 {
-		o.borrow(root)
-	}
-	return nil
+	// saved is the lock in the file, and lock the same with the values of the receiver.
+	saved, lock lock
+	incident    string
+	programs    string // the folder of the receiver's virtual environment, or ""
 }
 
 // Close removes the folder.
@@ -166,6 +146,11 @@ func (o *Opened) adopt(repeat string) error {
 	m := run.Manifest
 	if !filepath.IsLocal(m.Path()) || strings.Count(m.Path(), "/") != 2 {
 		return fmt.Errorf("%s: scenario %q and guard %q name no run", results.ManifestFile, m.Scenario, m.Guard)
+	}
+	o.saved, _ = lockOf(m) // the replay reports wrong options
+	o.lock = o.saved
+	if m.Incident != nil {
+		o.incident = m.Incident.Kind
 	}
 	m.Repeat, m.Folder, run.Repeat = repeat, "", repeat
 	if err := errors.Join(results.Save(o.Run, results.ManifestFile, m), run.SaveVerdict()); err != nil {

@@ -90,7 +90,7 @@ func TestOpenRefuses(t *testing.T) {
 		"expected at most 10000":             with(many...),
 		"only a part of one":                 with()[:100],
 		"it has no failure.json":             zipOf(t, goodManifest),
-		"version 2, this program reads":      zipOf(t, member{name: indexFile, text: `{"format":"lockchaos-failure","version":2}`}),
+		"version 3, this program reads":      zipOf(t, member{name: indexFile, text: `{"format":"lockchaos-failure","version":3}`}),
 		"run/manifest.json":                  zipOf(t, goodIndex, member{name: "host/x"}),
 		"the evidence is damaged":            zipOf(t, goodIndex, goodManifest, goodVerdict),
 		"name no run":                        zipOf(t, goodIndex, goodVerdict, goodHistory, member{name: goodManifest.name, text: `{"version":1,"scenario":"a","guard":"../../.."}`}),
@@ -118,7 +118,7 @@ func TestOpenTakesOnlyData(t *testing.T) {
 	if strings.Contains(all, "b.py") {
 		t.Error("the host was unpacked, although nobody replays it")
 	}
-	if err := o.UnpackHost(t.Context()); err != nil || !isFile(filepath.Join(o.Host, "a/b.py")) {
+	if err := o.unpack(t.Context()); err != nil || !isFile(filepath.Join(o.Host, "a/b.py")) {
 		t.Errorf("the host was not unpacked: %v", err)
 	}
 }

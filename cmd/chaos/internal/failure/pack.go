@@ -3,6 +3,7 @@ package failure
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,13 +13,13 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
-	"unicode/utf8"
 
 	"lockchaos/history"
 	"lockchaos/internal/input"
+	"lockchaos/internal/plural"
 	"lockchaos/internal/program"
+	"lockchaos/internal/redact"
 	"lockchaos/report"
 	"lockchaos/results"
 )
@@ -31,64 +32,87 @@ type Packed struct {
 	Notes []string
 }
 
-// Pack packs the run in dir for a file with this name. include names further files and folders of the host.
-// If about is not nil, the file tells only of that incident.
-func Pack(dir, name string, include []string, about *results.Incident) (*Packed, error) {
+// Extras are the parts of a failure file that the sender has to ask for.
+type Extras struct {
+	// Include names files and folders of the adapter.
+	Include []string
+	// Values keeps the values of its flags, variables and settings.
+	Values bool
+}
+
+// Pack packs the run in dir for a file with this name. If about is not nil, the file tells only of that incident.
+func Pack(ctx context.Context, dir, name string, extras Extras, about *results.Incident) (*Packed, error) {
 	run, err := results.OpenRun(dir)
 	if err != nil {
 		return nil, err
 	}
-	l, err := lockOf(run.Manifest)
+	was, err := lockOf(run.Manifest)
 	if err != nil {
 		return nil, fmt.Errorf("%s: options: %w", filepath.Join(dir, results.ManifestFile), err)
 	}
-	folder := run.Manifest.HostFolder(dir)
-	if !NamesFiles(l.Command, folder) { // the results have moved
-		folder = "."
+	isAdapter := redact.IsAdapter(was.Command)
+	if !isAdapter && extras.Include != nil {
+		return nil, errors.New("--include needs an adapter of your own, but this lock comes with chaos")
 	}
-	h, err := findHost(l, folder, include)
+	project, err := projectOf(ctx, run.Manifest, dir, was.Command)
 	if err != nil {
 		return nil, err
 	}
-	s, files := newScrubber(l, h, run.Manifest.Lock, os.Environ()), map[string]content{}
-	if err := errors.Join(addRun(files, dir, s, about, h.built.versions), addHost(files, h, s, run.Manifest.Started)); err != nil {
+	files := map[string]content{}
+	in := &included{project: project, ran: run.Manifest.Started, files: files}
+	if err := in.addAll(extras.Include); err != nil {
+		return nil, fmt.Errorf("--include %w", err)
+	}
+	x, now, p := index{}, was, &Packed{}
+	if !extras.Values {
+		now = was.redacted()
+	}
+	if isAdapter {
+		x, now.Command = project.describe(ctx, dir, was.Command), project.portable(now.Command)
+		x.Include = in.named
+		if renamer(run.Manifest, was.Command)(x.Run) != x.Run { // an earlier release has put values into the path
+			x.Run = ""
+		}
+		p.Notes = notes(x, now, in)
+	}
+	if err := addRun(files, dir, scrubber(run.Manifest, was, now, project.root), about, project.built.versions); err != nil {
 		return nil, err
 	}
 	if err := addReport(files, "chaos replay "+program.Quote(name)); err != nil {
 		return nil, fmt.Errorf("%s cannot be packed: %w", dir, err)
 	}
-	p := &Packed{Files: entries(files)}
-	if l.hasOwnFiles() {
-		p.Notes = append([]string{"A replay starts your adapter with: " + program.Line(s.now)}, h.advice()...)
-	}
-	if binary, err := os.Stat(h.built.file); err == nil && binary.ModTime().After(run.Manifest.Started) {
-		p.Notes = append(p.Notes, "The adapter was built again after the run, so the versions in this file may not be those of the run.")
-	}
-	list, _ := json.MarshalIndent(h.index(p.Files), "", "\t") // texts and numbers always have a JSON form
+	p.Files = entries(files)
+	x.Format, x.Version, x.Files = format, version, p.Files
+	list, _ := json.MarshalIndent(x, "", "\t") // texts and numbers always have a JSON form
 	files[indexFile] = content{data: append(list, '\n')}
 	p.Zip, err = compress(files, run.Manifest.Started)
 	return p, err
 }
 
-func (h *host) index(files []Entry) index {
-	x := index{Format: format, Version: version, Files: files}
-	borrowed := h.leftOut()
-	if isInterpreter(h.program) && below(h.root, h.program) { // a virtual environment
-		borrowed = append(borrowed, h.program)
+// notes tell the sender what the file lacks, and what the receiver needs.
+func notes(x index, l lock, in *included) (all []string) {
+	for _, line := range in.skipped {
+		all = append(all, "NOT packed: "+oneLine(line))
 	}
-	for _, file := range borrowed {
-		x.LeftOut = append(x.LeftOut, h.relative(file))
+	all = append(all, "A replay starts your adapter with: "+program.Line(l.Command))
+	if _, n := l.variables(); n > 0 {
+		all = append(all, "The file lacks "+plural.Count(n, "value")+" of your adapter, so a replay needs --value. To pack the values, add --show-values.")
 	}
-	if h.built.source != "" {
-		x.GoBuild = &goBuild{Program: h.relative(h.built.rebuilt()), Tags: h.built.tags}
+	switch {
+	case x.Include != nil:
+		all = append(all, "The files of --include are packed as they are. Read them before you publish them.")
+	case x.Commit == "" || x.Dirty:
+		all = append(all, "The file has none of your code, and no commit has all of it. Commit it and run the test again, or add --include with its files or folders.")
+	default:
+		all = append(all, "The file has none of your code. A replay needs a clone with the commit "+x.Commit+".")
 	}
-	for _, dir := range h.pythonPath {
-		x.PythonPath = append(x.PythonPath, h.relative(dir))
+	if binary, err := os.Stat(in.built.file); err == nil && binary.ModTime().After(in.ran) {
+		all = append(all, "The adapter was built again after the run, so the versions in this file may not be those of the run.")
 	}
-	return x
+	return all
 }
 
-func addRun(files map[string]content, dir string, s *scrubber, about *results.Incident, versions []string) error {
+func addRun(files map[string]content, dir string, w rewriter, about *results.Incident, versions []string) error {
 	for _, name := range runFiles {
 		data, err := ReadRunFile(dir, name, maxUnpacked)
 		if errors.Is(err, fs.ErrNotExist) && name == results.ScenarioFile { // a schedule has none
@@ -98,7 +122,7 @@ func addRun(files map[string]content, dir string, s *scrubber, about *results.In
 			data, err = amended(data, about, versions)
 		}
 		if err == nil {
-			data, err = s.runFile(name, data)
+			data, err = w.file(name, data)
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %w", filepath.Join(dir, name), err)
@@ -134,53 +158,6 @@ func ReadRunFile(dir, name string, limit input.Limit) ([]byte, error) {
 	defer f.Close()
 	return limit.Read(f)
 }
-
-func addHost(files map[string]content, h *host, s *scrubber, ran time.Time) error {
-	binary, notBuilt := os.Stat(h.built.file)
-	for _, file := range h.files {
-		info, err := os.Stat(file)
-		if err != nil {
-			return err
-		}
-		data, err := maxUnpacked.ReadRegular(file)
-		if err != nil {
-			return err
-		}
-		var remarks []string
-		if info.ModTime().After(ran) {
-			remarks = append(remarks, "CHANGED since the run")
-		} else if notBuilt == nil && info.ModTime().After(binary.ModTime()) {
-			remarks = append(remarks, "CHANGED since the adapter was built")
-		}
-		if filepath.Base(file) == nodeManifest {
-			data, remarks = forNode(data), append(remarks, "only what Node reads, and the dependencies")
-		}
-		if isText(data) {
-			clean := s.hostFile(file, string(data))
-			if clean != string(data) {
-				remarks = append(remarks, "a password or a path is replaced; others may remain")
-			}
-			data = []byte(clean)
-		} else {
-			remarks = append(remarks, "no text, so not checked for passwords and paths")
-		}
-		files[path.Join(hostFolder, h.relative(file))] = content{data, info.Mode()&0o100 != 0, strings.Join(remarks, "; ")}
-	}
-	return nil
-}
-
-// forNode reduces a package.json, because its scripts and settings may hold secrets.
-func forNode(manifest []byte) []byte {
-	keys := map[string]json.RawMessage{}
-	_ = input.JSON(manifest, &keys) // nothing is left of a damaged file
-	maps.DeleteFunc(keys, func(key string, _ json.RawMessage) bool {
-		return !slices.Contains([]string{"name", "type", "main", "exports", "imports", "dependencies"}, key)
-	})
-	reduced, _ := json.MarshalIndent(keys, "", "  ") // they were JSON before
-	return append(reduced, '\n')
-}
-
-func isText(data []byte) bool { return utf8.Valid(data) && !bytes.Contains(data, []byte{0}) }
 
 // addReport opens the files as a receiver does, and adds the report of what it finds.
 func addReport(files map[string]content, repeat string) error {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"unicode"
 
+	"lockchaos/cmd/chaos/internal/git"
 	"lockchaos/internal/input"
 )
 
@@ -127,6 +128,10 @@ func checkIndex(files map[string]content) error {
 		return fmt.Errorf("%s: format %q, expected %q", indexFile, x.Format, format)
 	case x.Version < 1 || x.Version > version:
 		return fmt.Errorf("%s: version %d, this program reads up to %d", indexFile, x.Version, version)
+	case x.Commit != "" && !git.IsCommit(x.Commit):
+		return fmt.Errorf("%s: the commit %.200q is no ID of a commit", indexFile, x.Commit)
+	case x.Folder != "" && !filepath.IsLocal(x.Folder):
+		return fmt.Errorf("%s: the folder %.200q leads out of the project", indexFile, x.Folder)
 	case x.GoBuild != nil && !filepath.IsLocal(x.GoBuild.Program):
 		return fmt.Errorf("%s: the program %.200q leads out of its folder", indexFile, x.GoBuild.Program)
 	}

@@ -44,7 +44,7 @@ func openUnzipped(dir, repeat string) (*Opened, error) {
 	if _, missing := os.Stat(host); err != nil || missing != nil {
 		return o, err
 	}
-	o.Host = host
+	o.Host, o.packed = host, nil
 	_ = fs.WalkDir(os.DirFS(host), ".", func(name string, d fs.DirEntry, err error) error { // the list is only for a reader
 		switch {
 		case err != nil:

@@ -36,7 +36,7 @@ func (o Origin) Admit(ctx context.Context, command []string) error {
 	case failure.IsOurs(command):
 	case gate.Inherited():
 		return gate.Check(command)
-	case o.Saved == "", gate.Check(command) == nil, gate.Remembers(command, o.Saved):
+	case o.Saved == "", o.Files == "" && (gate.Check(command) == nil || gate.Remembers(command, o.Saved)): // other files make it another program
 	default:
 		if err := o.ask(ctx, command); err != nil {
 			return err

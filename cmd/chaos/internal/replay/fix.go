@@ -103,7 +103,7 @@ func (x *fix) control(passed, most int, risk float64) error {
 	fmt.Fprintf(x.Out, "%s did not fail in %d runs. The saved lock now gets the same faults, as a control.\n", x.Lock, passed)
 	if x.PrepareControl != nil {
 		if err := x.PrepareControl(); err != nil {
-			return inconclusive(fmt.Errorf("without the control, the new lock may have been lucky. With --yes, the saved lock runs: %w", err))
+			return inconclusive(fmt.Errorf("the new lock may have been lucky, and the saved lock did not run as a control: %w", err))
 		}
 	}
 	failed := 0

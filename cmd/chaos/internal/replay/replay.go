@@ -37,23 +37,53 @@ func (r *Replay) Again(saved *Saved, do func(runner.Run, io.Writer) error) error
 // Prepare gets the host of a replay ready, and changes into the folder that has its files. It sees the command
 // that will really run. ranIn is the folder in which the saved host ran.
 func (r *Replay) Prepare(ctx context.Context, command []string, ranIn string) error {
+	if r.File != nil {
+		if err := r.File.CheckValues(command, r.line()); err != nil {
+			return err
+		}
+	}
 	if hostcmd.NamesCommand(r.Lock, command) || failure.IsOurs(command) {
 		return hostcmd.PrepareTyped(ctx, command)
 	}
+	return r.prepareSaved(ctx, command, ranIn, failure.Repeat)
+}
+
+// PrepareAsControl is like Prepare for the saved host, after that of --lock has run. Both may have the same command.
+func (r *Replay) PrepareAsControl(ctx context.Context, command []string, ranIn string) error {
+	if r.File == nil || failure.IsOurs(command) {
+		return r.Prepare(ctx, command, ranIn)
+	}
+	if err := r.File.CheckValues(command, r.line()); err != nil {
+		return err
+	}
+	if hostcmd.NamesCommand(r.Lock, command) {
+		return r.prepareSaved(ctx, command, ranIn, failure.ControlOfItself)
+	}
+	return r.prepareSaved(ctx, command, ranIn, failure.Control)
+}
+
+// line returns this call for a shell.
+func (r *Replay) line() string {
+	line := program.Name() + " replay " + program.Quote(r.Source)
+	if r.Lock != "" {
+		line += " --lock " + program.Quote(r.Lock)
+	}
+	if r.Yes {
+		line += " --yes"
+	}
+	return line
+}
+
+func (r *Replay) prepareSaved(ctx context.Context, command []string, ranIn string, use failure.Use) error {
 	saved, err := filepath.Abs(r.Source) // the working folder changes
 	if err != nil {
 		return err
 	}
-	isUnbuilt := r.File != nil && r.File.Builds()
 	from := hostcmd.Origin{Saved: saved, Yes: r.Yes}
 	switch {
 	case r.File != nil:
-		if err := r.File.UnpackHost(ctx); err != nil {
+		if ranIn, from.Files, err = r.File.Restore(ctx, use); err != nil {
 			return err
-		}
-		ranIn, from.Files = r.File.Host, failure.List(r.File.HostFiles)
-		if isUnbuilt {
-			from.Files += "go build would compile them first, and download the modules that they need.\n"
 		}
 	case hostcmd.Check(command) == nil && failure.NamesFiles(command, "."), !failure.NamesFiles(command, ranIn):
 		ranIn = "."
@@ -61,8 +91,8 @@ func (r *Replay) Prepare(ctx context.Context, command []string, ranIn string) er
 	if err := os.Chdir(ranIn); err != nil {
 		return err
 	}
-	if err := hostcmd.Find(command); err != nil && !isUnbuilt {
-		return fmt.Errorf("%w. Name your adapter with --lock, or ask for the failure as one file: %s report RUN -o FILE%s", err, program.Name(), failure.Extension)
+	if err := hostcmd.Find(command); err != nil && r.File == nil {
+		return fmt.Errorf("%w. Name your adapter with --lock, or replay in a copy of its project", err)
 	}
 	if err := from.Admit(ctx, command); err != nil {
 		return err
@@ -74,5 +104,5 @@ func (r *Replay) Prepare(ctx context.Context, command []string, ranIn string) er
 			return err
 		}
 	}
-	return hostcmd.Install(ctx, command)
+	return hostcmd.Find(command)
 }
