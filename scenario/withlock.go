@@ -171,10 +171,10 @@ const minExternalTTL = locks.Duration(time.Second)
 // expected results stay the same, because every correct lock produces them. Guards that need a
 // fencing token are left out, unless the lock is known to have tokens. The error says why the
 // scenario does not suit the lock.
-func (s *Scenario) WithLock(text string) (*Scenario, error) { return s.WithNamedLock(text, "") }
+func (s *Scenario) WithLock(text string) (*Scenario, error) { return s.WithLockAs(text, "") }
 
-// WithNamedLock is like WithLock, but gives the lock a name, unless that is empty.
-func (s *Scenario) WithNamedLock(text, name string) (*Scenario, error) {
+// WithLockAs is like WithLock, but gives the new scenario a name, unless that is empty.
+func (s *Scenario) WithLockAs(text, name string) (*Scenario, error) {
 	l, err := ParseLock(text)
 	if err != nil {
 		return nil, err
@@ -198,7 +198,7 @@ func (s *Scenario) WithNamedLock(text, name string) (*Scenario, error) {
 		c.Lock.TTL -= c.Lock.TTL % locks.Duration(time.Second)
 	}
 	l.TTL, l.Watchdog = c.Lock.TTL, c.Lock.Watchdog
-	c.Lock, c.Name = l, cmp.Or(name, l.name())+"/"+path.Base(s.Name)
+	c.Lock, c.Name = l, cmp.Or(name, l.name()+"/"+path.Base(s.Name))
 	if err := c.moveFrom(s); err != nil {
 		return nil, cmp.Or(s.lacksReplicas(text, l), err)
 	}
@@ -285,7 +285,14 @@ func WithLocks(list []*Scenario, texts []string, named func(*Scenario) bool) ([]
 		var unfit error
 		before := len(all)
 		for _, s := range list {
-			with, err := s.WithNamedLock(text, name)
+			base := path.Base(s.Name)
+			if slices.ContainsFunc(all, func(o *Scenario) bool { return o.Name == name+"/"+base }) {
+				if s.ReplacementLock != "" {
+					return nil, errors.New("the suite names several locks itself")
+				}
+				base = strings.ReplaceAll(s.Name, "/", "-") // or their runs would overwrite each other
+			}
+			with, err := s.WithLockAs(text, name+"/"+base)
 			switch {
 			case err == nil:
 				all = append(all, with)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
 	"path/filepath"
 
 	"lockchaos/cmd/chaos/internal/call"
@@ -120,7 +119,7 @@ func (f *runFlags) repeatFailed(last *results.Result) (*selection, error) {
 				return nil, fmt.Errorf("--failed: %s: %w", a.Key, err)
 			}
 			if m.Lock != "" {
-				if list[0], err = list[0].WithNamedLock(m.Lock, path.Dir(a.Scenario)); err != nil {
+				if list[0], err = list[0].WithLockAs(m.Lock, a.Scenario); err != nil {
 					return nil, fmt.Errorf("--failed: %w", err)
 				}
 			}

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/internal/testtier"
 	"lockchaos/results"
+	"lockchaos/scenario"
 )
 
 // run --lock replaces the lock of scenarios. run --failed repeats such a run with the same lock.
@@ -74,7 +75,7 @@ expect: {none: {outcome: safe}}
 	for _, c := range [][]string{
 		{`unknown lock system "redislok", did you mean redislock?`, "redislok"},
 		{"--lock is empty", " "},
-		{"would both become single/baseline", "single", "published"},
+		{"--lock: the suite names several locks itself", "single", "published"},
 		{"single/token-clock needs its own lock, with the option token", "redislock", "single/token-clock"},
 		{"sentinel/lost-lock has 1 lock nodes and 3 Sentinels, but redlock uses 5 and 0", "redlock", "sentinel/lost-lock"},
 		{"--lock leaves out guards that need a fencing token", "python3 ../../examples/hosts/my_lock.py", "single/overrun", "--guard", "fence"},
@@ -97,5 +98,12 @@ expect: {none: {outcome: safe}}
 			"workload: {kind: counter, rounds: 1}\nguards: [none]\nexpect: {none: {outcome: safe}}\n")
 		command(t, "run", "--jobs", "1", mixed, "single/baseline", "--guard", "none", "--results", root).
 			expect(t, results.ExitHarness, reason, "1 of 2 runs on local servers ended as expected")
+	}
+}
+
+func TestScenariosKeepTheirOwnNamesWithAnotherLock(t *testing.T) {
+	what, err := findWithLock([]string{"single/baseline", "redislock/baseline"}, scenario.Simulation, "single")
+	if err != nil || what.scenarios[0].Name != "single/baseline" || what.scenarios[1].Name != "single/redislock-baseline" {
+		t.Errorf("got %+v, %v", what, err)
 	}
 }

@@ -63,12 +63,7 @@ func findWithLock(args []string, world, lock string) (*selection, error) {
 	if what.scenarios, err = scenario.WithLocks(what.scenarios, []string{lock}, named); err != nil {
 		return nil, fmt.Errorf("--lock: %w", err)
 	}
-	originals := map[string]string{}
 	for _, s := range what.scenarios {
-		if other, isTaken := originals[s.Name]; isTaken { // their runs would overwrite each other
-			return nil, fmt.Errorf("--lock: %s and %s would both become %s: run one of them, or leave out --lock", other, s.OriginalName, s.Name)
-		}
-		originals[s.Name] = s.OriginalName
 		if n, ok := what.trials[s.OriginalName]; ok {
 			what.trials[s.Name] = n
 		}
