@@ -10,10 +10,10 @@ builds:
     goos: [linux, darwin]
     goarch: [amd64, arm64]
     flags: [-trimpath]
-    ldflags: -s -w -X main.release={{ .Version }} -X lockchaos/results.Commit={{ .ShortCommit }}
+    ldflags: -s -w -X lockchaos/internal/cli.release={{ .Version }} -X lockchaos/internal/engine/results.Commit={{ .ShortCommit }}
     mod_timestamp: "{{ .CommitTimestamp }}"
 
-snapshot: {version_template: 0.11.0} # as in cmd/chaos/main.go
+snapshot: {version_template: 0.11.0} # as in internal/cli/main.go
 
 archives:
   - wrap_in_directory: true

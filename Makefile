@@ -20,7 +20,7 @@ endif
 # With rare garbage collections, the compiler and the tests need a fifth less time.
 STATIC := env CGO_ENABLED=0 GOGC=400 $(GO)
 COMMIT := $(shell git rev-parse --short HEAD 2>/dev/null)
-LDFLAGS := -w -X lockchaos/results.Commit=$(COMMIT)
+LDFLAGS := -w -X lockchaos/internal/engine/results.Commit=$(COMMIT)
 
 .PHONY: has-go help build chaos quick test test-ci test-all test-slow bugs bugs-short lint names release deps deps-test
 
@@ -39,7 +39,7 @@ make PART-test   one part, as in make long-test; scripts/test-tier.sh lists the 
 make names       updates the generated pages and golden files
 make release     builds archives, packages and an image in dist/
 
-One test of any tier:  LOCKCHAOS_TEST_TIER=any go test ./runner -run TestClaims
+One test of any tier:  LOCKCHAOS_TEST_TIER=any go test ./internal/engine/runner -run TestClaims
 More about tests:      docs/internals/testing.md
 endef
 
@@ -91,7 +91,7 @@ lint:
 	scripts/lint.sh
 
 names:
-	LOCKCHAOS_TEST_TIER=any $(STATIC) test ./faults ./scenario ./report ./checker ./advise ./libraries/bugs ./cmd/chaos -update \
+	LOCKCHAOS_TEST_TIER=any $(STATIC) test ./faults ./internal/engine/scenario ./internal/report ./checker ./internal/commands/advise ./internal/engine/libraries/bugs ./internal/cli -update \
 		-run '^Test(Docs|BugsPage|CommandsPage|BadScenarios|BadSuites|FindingsPage|FaultsPage.*|KindsThatExcludeEachOther|Proofs|Schema.*)$$'
 
 # The program does not need the tools of a release, so go.mod does not list them.
@@ -100,16 +100,16 @@ RELEASE_TOOLS := github.com/goreleaser/goreleaser/v2@v2.17.0 github.com/CycloneD
 # release builds archives, packages and an image in dist/. It publishes nothing. The first time, it
 # also builds its tools, which takes many minutes.
 release:
-	for tool in $(RELEASE_TOOLS); do GOBIN=$(CURDIR)/release/bin $(STATIC) install "$$tool" || exit; done
-	PATH=$(CURDIR)/release/bin:$$PATH goreleaser release --snapshot --clean --parallelism 2
+	for tool in $(RELEASE_TOOLS); do GOBIN=$(CURDIR)/scripts/bin $(STATIC) install "$$tool" || exit; done
+	PATH=$(CURDIR)/scripts/bin:$$PATH goreleaser release --snapshot --clean --parallelism 2
 
 deps:
 	@scripts/deps.sh
 
-deps-test: release/bin/nfpm
+deps-test: scripts/bin/nfpm
 	@scripts/deps.sh test
 
 # The test of the deb uses nFPM, at the version that GoReleaser in RELEASE_TOOLS contains.
-release/bin/nfpm: Makefile
-	GOBIN=$(CURDIR)/release/bin $(STATIC) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.47.0
+scripts/bin/nfpm: Makefile
+	GOBIN=$(CURDIR)/scripts/bin $(STATIC) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.47.0
 	@touch $@

@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: gomod
-    directories: [/, /kubernetes, /examples/hosts/go]
+    directories: [/, /examples/kubernetes, /examples/hosts/go]
     schedule: {interval: weekly}
     cooldown: {default-days: 7}
     commit-message: {prefix: deps}

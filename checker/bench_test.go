@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // rounds returns a history of about n events in which three hosts take turns.

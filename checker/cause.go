@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // causedByLibrary reports whether the lock library is to blame for a cause of a double-grant.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // no-grant: A worker reported that it had the lock, but no server had granted it. Either your code continued after a

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"lockchaos/checker/notation"
-	"lockchaos/history"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/notation"
 )
 
 // TestCutAnywhere cuts the safe cases in testdata after each event. A history that was cut

@@ -9,6 +9,4 @@
 //
 // In detect, each rule of rules.go reads the facts and says what happened. attribute drops what follows
 // from another finding, and takes the blame from the table in blame.go. word writes the sentences.
-//
-// Rank: the experiment (see docs/internals/architecture.md).
 package checker

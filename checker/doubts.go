@@ -9,8 +9,8 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
-	"lockchaos/history"
-	"lockchaos/internal/plural"
+	"lockchaos/internal/history"
+	"lockchaos/internal/text/plural"
 )
 
 // doubtKind says what a doubt implies, besides an inconclusive run. A doubt can have several kinds.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
+	roles "lockchaos/checker/election"
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
-	"lockchaos/history"
-	roles "lockchaos/internal/election"
+	"lockchaos/internal/history"
 )
 
 // no-leader: In a [leader election](elections.md), no candidate became the leader within the [time

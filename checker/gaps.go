@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
-	"lockchaos/internal/tolerance"
+	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // abandoned is a time in which a server kept the lock for a host that did not use it. The host had

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/checker/notation"
-	"lockchaos/history"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/notation"
 )
 
 // maker makes a random history of a few hosts that each hold a lock once.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // A stall cannot explain an answer that surely came after the end of the lease.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // blameHostClocks takes the blame from clients once the clock of a host is wrong. No client can count a lease

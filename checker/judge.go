@@ -6,7 +6,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Options limits the work of a judge. A zero field means its default.

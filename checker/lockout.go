@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
-	"lockchaos/internal/tolerance"
+	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // lockout: The lock was free and no fault was active, but every acquire failed for [several TTLs](#tolerances).

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // foreign-release: A worker deleted, shortened or replaced the lock of another worker, because it did not check the

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // This file finds the masters behind a double grant. Only a master runs the command of a host, so the record shows

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // This file finds holders that lose their lock or their life without need. Only a stepped history shows

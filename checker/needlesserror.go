@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // needless-error: In `explore`, a call of the client returned an error although no fault had happened yet. An error is

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/internal/duration"
+	"lockchaos/internal/text/duration"
 )
 
 // Outage is a time in which hosts asked for the lock, and nobody got it. Words also names its fault.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"lockchaos/checker/notation"
+	"lockchaos/internal/testkit/notation"
 )
 
 func TestLongOutage(t *testing.T) {

@@ -18,14 +18,15 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/cluster/sim/vtime"
-	"lockchaos/history"
-	"lockchaos/internal/golden"
-	"lockchaos/internal/testtier"
-	"lockchaos/internal/tolerance"
-	"lockchaos/runner"
-	"lockchaos/scenario"
-	"lockchaos/scenarios"
+	"lockchaos/internal/cluster/sim/vtime"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/engine/scenario/scenarios"
+	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
+	"lockchaos/internal/testkit/golden"
+	"lockchaos/internal/testkit/repo"
+	"lockchaos/internal/testkit/testtier"
 	"lockchaos/workloads"
 )
 
@@ -114,7 +115,7 @@ func workloadsTable(t *testing.T, all []*scenario.Scenario) string {
 
 // tolerancesTable has a row for each field of tolerance.Limits.
 func tolerancesTable(t *testing.T) string {
-	source, err := os.ReadFile("../internal/tolerance/tolerance.go")
+	source, err := os.ReadFile(repo.Path("internal/history/tolerance/tolerance.go"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // maxPairs is the maximum number of overlapping pairs of one lock that are examined, as a

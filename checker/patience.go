@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
-	"lockchaos/internal/tolerance"
+	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file finds calls that take much less or much more time than they should. Only a stepped history

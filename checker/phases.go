@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // FaultOps counts the acquires around one fault: answered before its start, under way during it, and

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // An operation that overlaps the faults counts as during, even if it ended after them.

@@ -11,8 +11,8 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
-	"lockchaos/history"
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/testtier"
 )
 
 const (

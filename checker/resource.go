@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 	"lockchaos/workloads/workload"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // This file judges a lock whose key cannot tell who holds it, see facts.Run.ByClaims.

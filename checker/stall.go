@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
-	"lockchaos/internal/tolerance"
+	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // lateness is the delay by the machine within one window: of the harness, of the most delayed host

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
-	"lockchaos/internal/duration"
-	"lockchaos/internal/plural"
-	"lockchaos/internal/targets"
-	"lockchaos/internal/tolerance"
+	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/targets"
 	"lockchaos/workloads/workload"
 )
 

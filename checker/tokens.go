@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
-	"lockchaos/internal/tolerance"
+	"lockchaos/internal/history/tolerance"
 )
 
 // token-regression: A new holder got a fencing token that is not higher than the token of an earlier holder. A

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // orphan: On PostgreSQL, `explore` reports an acquire that fails after a lost reply, but leaves the lock taken.

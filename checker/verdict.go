@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"lockchaos/checker/oracle"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Outcome is the result of a run.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // orphan: With Redlock, `explore` also reports a key left on one healthy node. That key blocks nobody by itself, but

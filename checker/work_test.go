@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"lockchaos/checker/facts"
-	"lockchaos/checker/notation"
 	"lockchaos/checker/oracle"
+	"lockchaos/internal/testkit/notation"
 )
 
 // A holder that checks its lease stops believing at its deadline. It has worked until its write, though.

@@ -14,7 +14,7 @@ RUN [ -n "$PROGRAM" ] || (cd /src && go mod download)
 COPY . /src
 ARG COMMIT=
 RUN cd /src && if [ -n "$PROGRAM" ]; then cp "$PROGRAM" /chaos; exit; fi && \
-    CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags "-s -w -X lockchaos/results.Commit=${COMMIT}" -o /chaos ./cmd/chaos
+    CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags "-s -w -X lockchaos/internal/engine/results.Commit=${COMMIT}" -o /chaos ./cmd/chaos
 # The image of this stage has no name. Use this label to find and remove it.
 LABEL lockchaos.commit=${COMMIT}
 

@@ -181,7 +181,7 @@ program() {
 	commit=$(git -C "$here" rev-parse --short HEAD 2>/dev/null || true)
 	(
 		cd "$here/.." && CGO_ENABLED=0 GOOS=linux go build -buildvcs=false \
-			-ldflags "-s -w -X lockchaos/results.Commit=$commit" -o "$built" ./cmd/chaos
+			-ldflags "-s -w -X lockchaos/internal/engine/results.Commit=$commit" -o "$built" ./cmd/chaos
 	) || die 70 "go build failed"
 	say "built $built, $(($(stat -c %s "$here/../$built") / 1000000)) MB"
 }

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/results"
+	"lockchaos/internal/engine/results"
 )
 
 // stackScenarios lists the scenarios that test the stack. Each lock system gets a pause, a crash, a

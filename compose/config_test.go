@@ -12,7 +12,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/cli"
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"lockchaos/cluster/remote"
+	"lockchaos/internal/cluster/remote"
 )
 
 // load loads Compose files with the library of Compose, which also validates them.

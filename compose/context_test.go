@@ -7,7 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/testkit/repo"
+	"lockchaos/internal/testkit/testtier"
 )
 
 // The other tests copy a finished program into the image. A user's build compiles it there, so
@@ -18,8 +19,8 @@ func TestContextHasThePackages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "../cmd/chaos").Output()
-	if err != nil || !strings.Contains(string(out), "lockchaos/runner\n") {
+	out, err := exec.CommandContext(t.Context(), "go", "list", "-deps", repo.Path("cmd/chaos")).Output()
+	if err != nil || !strings.Contains(string(out), "lockchaos/internal/engine/runner\n") {
 		t.Fatalf("go list: %v\n%s", err, out)
 	}
 	for name := range strings.FieldsSeq(string(out)) {

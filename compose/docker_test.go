@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/testkit/testtier"
 )
 
 // needDocker skips the test unless containers were asked for. Then it fails without an engine.

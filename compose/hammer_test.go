@@ -8,7 +8,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/testkit/testtier"
 )
 
 // The agents of the stack carry out each fault of a hammer. Those of a Sentinel group cannot share a machine.
@@ -16,7 +16,7 @@ func TestHammerOnLoopback(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
 	stack := load(t, []string{"compose.yaml", "testdata/test.yaml"},
 		"CHAOS_RESULTS="+t.TempDir(), "CHAOS_COMMAND=hammer", "CHAOS_RUN=--guard none --ttl 1s --down-after 1s") // with both, the table has outages
-	l := loopback{t, testtier.Program(t, ".."), map[string]string{"token": t.TempDir()}}
+	l := loopback{t, testtier.Program(t), map[string]string{"token": t.TempDir()}}
 	l.write(filepath.Join(l.sources["token"], "token"), "a-token-for-the-hammer-on-loopback")
 	runner := l.startAgents(stack)
 	said := string(l.run(l.command(runner, runner.Command)))
@@ -71,7 +71,7 @@ func TestTheRunnerProposesCommandsOfTheScript(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	dir := t.TempDir()
-	l := loopback{t, testtier.Program(t, ".."), map[string]string{"token": t.TempDir()}}
+	l := loopback{t, testtier.Program(t), map[string]string{"token": t.TempDir()}}
 	l.write(filepath.Join(l.sources["token"], "token"), "a-token-for-the-hammer-on-loopback")
 	stack := func(command, args string, env ...string) *types.Project {
 		env = append(env, "CHAOS_RESULTS="+dir, "CHAOS_COMMAND=--via=compose/run.sh "+command, "CHAOS_RUN="+args)

@@ -16,8 +16,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
-	"lockchaos/internal/subprocess"
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/sys/subprocess"
+	"lockchaos/internal/testkit/testtier"
 )
 
 // loopback runs the services of compose.yaml as processes. Each service has a folder with its volumes.
@@ -36,7 +36,7 @@ func TestStackOnLoopback(t *testing.T) {
 	saved := &project{results: t.TempDir(), uid: os.Getuid()}
 	stack := load(t, []string{"compose.yaml", "testdata/test.yaml"},
 		"CHAOS_RESULTS="+saved.results, "CHAOS_RUN="+strings.Join(scenarios, " ")+" --guard none")
-	l := loopback{t, testtier.Program(t, ".."), map[string]string{"token": t.TempDir()}}
+	l := loopback{t, testtier.Program(t), map[string]string{"token": t.TempDir()}}
 	l.write(filepath.Join(l.sources["token"], "token"), token)
 
 	runner := l.startAgents(stack)

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"lockchaos/examples/hosts"
-	"lockchaos/internal/testtier"
-	"lockchaos/locks"
-	"lockchaos/results"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/kits"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/testkit/testtier"
 )
 
 // refuses reports whether run.sh refuses a call. It must then name ./chaos, and must not have called Docker.
@@ -41,7 +41,7 @@ func TestScriptRefusesWhatTheContainersLack(t *testing.T) {
 		{"init", "python"}, {"advise"}, {"explore", "--lock", "single"}, {"hammer", "--lock=python3 my_lock.py"}, {"versus", "--locks", "redis-py@8.2.1"},
 		{"quick", "--lock", "./single-host"}, {"versus", "--locks", "sentinel:config=redis.conf"}, {"hammer", "--nodes", "managed"},
 	}
-	for _, h := range hosts.All() {
+	for _, h := range kits.All() {
 		lacking = append(lacking, []string{"hammer", "--locks", h.Name})
 	}
 	for _, args := range lacking {
@@ -59,7 +59,7 @@ func TestScriptRefusesWhatTheContainersLack(t *testing.T) {
 // The script takes each command that the real output proposes with its name.
 func TestScriptTakesWhatTheProgramProposes(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	program, dir, proposed := testtier.Program(t, ".."), t.TempDir(), map[string]bool{}
+	program, dir, proposed := testtier.Program(t), t.TempDir(), map[string]bool{}
 	for _, call := range []string{
 		"run quick --on sim", "run single/overrun --on sim --lock single-bare-del", "hammer --on sim --locks single-bare-del --faults pause",
 		"versus --on sim --locks single --seeds 0", "list",

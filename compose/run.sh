@@ -42,7 +42,7 @@ check_locks() {
 
 case ${1:-} in
 '' | -* | *[/*]* | *.yaml | *.yml) set -- run "$@" ;;
-*) [ ! -f "$here/../suites/$1.yaml" ] || set -- run "$@" ;;
+*) [ ! -f "$here/../internal/engine/scenario/suites/$1.yaml" ] || set -- run "$@" ;;
 esac
 typed='' last=''
 for word; do

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/testtier"
-	"lockchaos/results"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/testkit/testtier"
 )
 
 // script is a call of run.sh in which testdata/fake-docker.sh plays Docker and Compose.

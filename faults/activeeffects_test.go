@@ -10,10 +10,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
-	"lockchaos/internal/golden"
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/golden"
+	"lockchaos/internal/testkit/testtier"
 )
 
 var _ = testtier.Race

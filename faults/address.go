@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
-	"lockchaos/internal/concurrent"
-	"lockchaos/internal/resp"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
+	"lockchaos/internal/protocol/resp"
+	"lockchaos/internal/sys/concurrent"
 )
 
 // The ways of a failover behind one address. They differ in what becomes of the old connections, which never heal.

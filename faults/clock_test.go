@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/golden"
-	"lockchaos/locks"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/testkit/golden"
 )
 
 func TestClockValues(t *testing.T) {

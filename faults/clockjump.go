@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"lockchaos/history"
-	"lockchaos/locks"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/history"
 )
 
 var clockJump = Kind{

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 var clockRate = Kind{

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
-	"lockchaos/internal/concurrent"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
+	"lockchaos/internal/sys/concurrent"
 )
 
 var cutReplication = Kind{

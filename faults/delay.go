@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
-	"lockchaos/internal/concurrent"
-	"lockchaos/locks"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
+	"lockchaos/internal/sys/concurrent"
 )
 
 var delay = Kind{

@@ -10,7 +10,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"lockchaos/internal/golden"
+	"lockchaos/internal/testkit/golden"
 )
 
 // docs/faults.md has a section for each kind of fault. Each section has an example in YAML, and

@@ -3,7 +3,7 @@ package faults
 import (
 	"context"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 var evict = Kind{

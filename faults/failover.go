@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
-	"lockchaos/internal/nearest"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
+	"lockchaos/internal/text/nearest"
 )
 
 // Ways to cause a failover.

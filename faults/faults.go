@@ -4,8 +4,6 @@
 // A fault runs in the goroutine that reaches its trigger. The next step of this goroutine waits
 // until the fault is proved. So a scenario with fixed triggers has the same result each time, even
 // on real servers.
-//
-// Rank: the experiment (see docs/internals/architecture.md).
 package faults
 
 import (
@@ -17,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/locks"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/cluster"
 )
 
 // Spec describes one fault of a scenario: its kind, its targets, its start and its end.

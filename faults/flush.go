@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 var flush = Kind{

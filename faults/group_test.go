@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 // everyone lists all members of the fake world.

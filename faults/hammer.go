@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/locks"
+	"lockchaos/internal/client/locks"
 )
 
 // Hammer draws random faults. Several can act at once, and each ends by itself. A quiet time

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/locks"
+	"lockchaos/internal/client/locks"
 )
 
 func everything() Hammer {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/cluster"
-	"lockchaos/internal/redisconf"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/protocol/redisconf"
 )
 
 // handover is a planned failover in which the old master takes no write from before the promotion until it is a replica.

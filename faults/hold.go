@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 var hold = Kind{

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
-	"lockchaos/internal/concurrent"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
+	"lockchaos/internal/sys/concurrent"
 )
 
 // Holder stands in the nodes of a Spec for a server that has the lock when the fault starts. In a trigger

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 // Of returns the kind of a fault. A clock fault acts either on nodes or on hosts, so its kind depends on the spec.

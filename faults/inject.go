@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // This file starts, proves and ends a fault, and records these steps in the history.

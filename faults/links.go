@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"lockchaos/cluster"
+	"lockchaos/internal/cluster"
 )
 
 // links are the links that a fault acts on: from every given host to every given node.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // leaderMover is a world that can run etcd: see local.Cluster.LeaderMover.

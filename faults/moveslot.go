@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 var moveSlot = Kind{

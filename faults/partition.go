@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 var partition = Kind{

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 var pauseHost = Kind{

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/history"
-	"lockchaos/internal/concurrent"
+	"lockchaos/internal/history"
+	"lockchaos/internal/sys/concurrent"
 )
 
 // This file follows the work of the hosts. A fault can end after a rival has worked, and the next one can wait until

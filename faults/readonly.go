@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 var readOnly = Kind{

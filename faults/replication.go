@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/cluster"
+	"lockchaos/internal/cluster"
 )
 
 // group is a master with its replicas and Sentinels.

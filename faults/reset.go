@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 var reset = Kind{

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 var restartNode = Kind{

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 const (

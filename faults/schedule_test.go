@@ -13,8 +13,8 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"lockchaos/history"
-	"lockchaos/internal/golden"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/golden"
 )
 
 // plan is the part of a scenario file about faults.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/cluster"
+	"lockchaos/internal/cluster"
 )
 
 // This file has the two waits of the key settle. The end of the run ends both.

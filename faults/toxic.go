@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
-	"lockchaos/internal/concurrent"
-	"lockchaos/internal/toxic"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
+	"lockchaos/internal/protocol/toxic"
+	"lockchaos/internal/sys/concurrent"
 )
 
 var toxicKind = Kind{

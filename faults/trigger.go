@@ -10,8 +10,8 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
-	"lockchaos/history"
-	"lockchaos/scenario/located"
+	"lockchaos/internal/history"
+	"lockchaos/internal/text/yamlfile"
 )
 
 // Point is the moment just before a step of a host, or just after it. An acquire or extend must have
@@ -167,7 +167,7 @@ func (t *Trigger) readTimedStep(at, step string) error {
 }
 
 // UnmarshalYAML reads a trigger from a YAML file. An error names the line.
-func (t *Trigger) UnmarshalYAML(n ast.Node) error { return located.Text(n, t) }
+func (t *Trigger) UnmarshalYAML(n ast.Node) error { return yamlfile.Text(n, t) }
 
 func parsePoint(host, verb, nth string) (Point, error) {
 	v, ok := verbs[verb]
@@ -253,4 +253,4 @@ func (o *Order) UnmarshalText(b []byte) error {
 }
 
 // UnmarshalYAML reads the same text from a YAML file. An error names the line.
-func (o *Order) UnmarshalYAML(n ast.Node) error { return located.Text(n, o) }
+func (o *Order) UnmarshalYAML(n ast.Node) error { return yamlfile.Text(n, o) }

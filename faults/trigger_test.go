@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"lockchaos/internal/golden"
+	"lockchaos/internal/testkit/golden"
 )
 
 var triggers = []string{

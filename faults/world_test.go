@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/history"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 // transcript is the log of a schedule and of its world, in virtual time.

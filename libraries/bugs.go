@@ -2,14 +2,9 @@
 
 package libraries
 
-import (
-	"embed"
-	"io/fs"
-)
+import "embed"
 
+// Bugs has the known bugs. The playground leaves them out, which shortens its download.
+//
 //go:embed */bugs/*.yaml
-var bugFiles embed.FS
-
-// Bugs returns the record of known bugs. Each file NAME/bugs/BUG.yaml has one bug in the OSV schema.
-// Files that end with .scenario.yaml are scenarios that show a bug.
-func Bugs() fs.FS { return bugFiles }
+var Bugs embed.FS

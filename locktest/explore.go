@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"lockchaos/explore"
-	"lockchaos/report"
-	"lockchaos/results"
-	"lockchaos/scenario"
+	"lockchaos/internal/commands/explore"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/report"
 )
 
 var depth = flag.Int("locktest.depth", 1, "the most faults in one test case of locktest.Explore")

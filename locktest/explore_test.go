@@ -14,7 +14,7 @@ import (
 	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
 	"github.com/redis/go-redis/v9"
 
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/testkit/testtier"
 	"lockchaos/locktest"
 )
 

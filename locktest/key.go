@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
-	"lockchaos/internal/lockkey"
-	"lockchaos/runner"
-	"lockchaos/scenario"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history"
+	"lockchaos/internal/history/lockkey"
 	"lockchaos/workloads/workload"
 )
 

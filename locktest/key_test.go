@@ -12,7 +12,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/testkit/testtier"
 	"lockchaos/locktest"
 )
 

@@ -9,8 +9,8 @@ import (
 	"net"
 	"time"
 
-	"lockchaos/history"
-	"lockchaos/locks"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/history"
 )
 
 // Abilities says what a lock can do beyond one try for one holder:

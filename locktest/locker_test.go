@@ -9,10 +9,10 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"lockchaos/history"
-	"lockchaos/host"
-	"lockchaos/internal/redistest"
-	"lockchaos/locks"
+	"lockchaos/internal/client/host"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/redistest"
 )
 
 // logged is a lock that only lists its calls.

@@ -11,8 +11,6 @@
 // A lock passes if it behaves like a correct lock. No lock can prevent every overlap: after a
 // pause, two hosts can work at the same time. Only the resource can prevent that, so it is no
 // failure of the lock.
-//
-// Rank: a tool (see docs/internals/architecture.md).
 package locktest
 
 import (
@@ -32,18 +30,18 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"lockchaos/cluster/local"
-	"lockchaos/cluster/sim/vtime"
-	"lockchaos/host"
-	"lockchaos/internal/standstill"
-	"lockchaos/locks"
-	"lockchaos/report"
-	"lockchaos/report/page"
-	"lockchaos/results"
-	"lockchaos/runner"
-	"lockchaos/scenario"
-	"lockchaos/scenarios"
-	"lockchaos/suites"
+	"lockchaos/internal/client/host"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/cluster/sim/vtime"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/engine/scenario/scenarios"
+	"lockchaos/internal/engine/scenario/suites"
+	"lockchaos/internal/report"
+	"lockchaos/internal/report/page"
+	"lockchaos/internal/sys/standstill"
 	"lockchaos/workloads/workload"
 )
 

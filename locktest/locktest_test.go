@@ -21,8 +21,8 @@ import (
 	redigo "github.com/gomodule/redigo/redis"
 	"github.com/redis/go-redis/v9"
 
-	"lockchaos/internal/redistest"
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/testkit/redistest"
+	"lockchaos/internal/testkit/testtier"
 	"lockchaos/locktest"
 )
 

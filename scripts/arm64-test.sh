@@ -44,9 +44,9 @@ unpackKernel() {
 ours=$scratch/ours
 mkdir -p "$ours/test"
 export GOARCH=arm64 CGO_ENABLED=0 GOGC=400
-"${GO:-go}" test -c -vet=off -o "$ours/test/" ./internal/vclock
+"${GO:-go}" test -c -vet=off -o "$ours/test/" ./internal/sys/vclock
 "${GO:-go}" build -ldflags=-s -o "$ours/test/" ./cmd/chaos
-cp -r internal/vclock/testdata "$ours/test"
+cp -r internal/sys/vclock/testdata "$ours/test"
 echo "${RUN:-.}" >"$ours/test/selection"
 install /dev/stdin "$ours/init" <<'END'
 #!/bin/sh

@@ -1,26 +1,21 @@
 #!/usr/bin/env bash
-# Checks the files that were added after a baseline, the build for macOS, and go.mod.
+# Checks each file that is not in unlinted.txt, the build for macOS, and go.mod.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-baseline=41394114
+unlinted=scripts/unlinted.txt # the files of release 0.2.0, at their paths of today
 export CGO_ENABLED=0 GOGC=400
 # Each JVM lives for seconds, so its optimizing compiler only costs time.
 export MAVEN_OPTS=-XX:TieredStopAtLevel=1
 quickJava=(-J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC)
 
-git cat-file -e "$baseline^{commit}" 2>/dev/null || {
-	echo "lint: the clone lacks the commit $baseline: run git fetch --unshallow" >&2
-	exit 1
-}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 # added lists the new files with an ending. The inventory's test data are fragments, not programs.
 added() {
-	local paths=("*.$1" ':!inventory/testdata')
-	git diff --name-only --no-renames --diff-filter=A "$baseline" -- "${paths[@]}"
-	git ls-files --others --exclude-standard -- "${paths[@]}"
+	git ls-files --cached --others --exclude-standard -- "*.$1" ':!internal/commands/inventory/testdata' |
+		grep -vxFf "$unlinted" -f <(git ls-files --deleted) || true
 }
 
 # silent runs a check that must succeed and print nothing.
@@ -43,7 +38,7 @@ onNew() {
 		dirs=$(cd "$module" && go list -f '{{.Dir}}' ./...) || return
 		dirs=$(grep -Fxf <(added go | xargs -r -n1 dirname | sed "s|^|$PWD/|") <<<"$dirs") || continue
 		(cd "$module" && xargs -d '\n' "$@" <<<"$dirs" 2>&1) |
-			grep -vFf <(cd "$module" && git ls-tree -r --name-only "$baseline" | sed -n 's/\.go$/.go:/p') |
+			grep -vFf <(sed -n "s|^$module/||; s/\.go$/.go:/p" "$unlinted") |
 			grep -vE '^(#|go: downloading)' || true
 	done
 }
@@ -101,10 +96,11 @@ lintGo() {
 	silent vet onNew go vet
 	silent staticcheck onNew "$staticcheck"
 	silent "vet for macOS" env GOOS=darwin GOARCH=arm64 go vet ./...
-	silent "vet for arm64" env GOARCH=arm64 go vet ./internal/vclock ./internal/tracee
+	silent "vet for arm64" env GOARCH=arm64 go vet ./internal/sys/vclock ./internal/sys/tracee
 }
 
 lintOthers() {
+	silent "$unlinted has only files that exist" comm -23 <(sort "$unlinted") <(git ls-files | sort)
 	added sh | silent shellcheck xargs -r shellcheck
 	added py | silent pyflakes xargs -r pyflakes3
 	added py | sed '\|/testdata/|d' | silent mypy xargs -r -n1 mypy --config-file scripts/mypy.ini --cache-dir "$work/mypy"

@@ -47,12 +47,12 @@ export LOCKCHAOS_POSTGRES_BIN
 for server; do
 	LOCKCHAOS_REDIS_SERVER=$(programs "$server")/${server%=*}
 	export LOCKCHAOS_REDIS_SERVER
-	step goTest ./internal/rediscmd
-	step goTest ./internal/remedy -parallel 6
-	step goTest ./cluster/sim/node -run '^TestLockCommands$'
-	step goTest ./cluster/local -run '^Test(ChosenClockMethodWorks|CutPower(KeepsConfirmedWrites|WithoutEffect)?|CutWithinACommand)$'
-	step goTest ./app/internal/tap ./cluster/witness
-	step goTest ./app -run '^Test(Recognition|Watch.*|LargeKeysAreNotRead|LocksAreSeen)$'
+	step goTest ./internal/protocol/rediscmd
+	step goTest ./internal/engine/remedy -parallel 6
+	step goTest ./internal/cluster/sim/node -run '^TestLockCommands$'
+	step goTest ./internal/cluster/local -run '^Test(ChosenClockMethodWorks|CutPower(KeepsConfirmedWrites|WithoutEffect)?|CutWithinACommand)$'
+	step goTest ./internal/commands/app/tap ./internal/cluster/witness
+	step goTest ./internal/commands/app -run '^Test(Recognition|Watch.*|LargeKeysAreNotRead|LocksAreSeen)$'
 	step ./chaos run 'single/*clock*' 'redlock/*clock*' single/evict single/postgres-crash
 	step ./chaos run "$suite"
 done

@@ -46,7 +46,7 @@ export CGO_ENABLED=0 GOGC=400 LOCKCHAOS_TEST_PROGRAM="$PWD/chaos"
 
 # tests runs the tests and benchmarks that name a tier. Further arguments go to go test.
 tests() {
-	found=$("$go" run ./internal/testtier/find "$1")
+	found=$("$go" run ./internal/testkit/testtier/find "$1")
 	shift
 	status=0
 	while read -r pattern packages; do
@@ -69,7 +69,7 @@ forHours() { tests "$tier" -p 1 -v -timeout 0 "$@"; }
 # fuzz does not use go test -fuzz, which would compile all dependencies again for coverage. FUZZTIME is a number of
 # inputs, because go test sometimes fails at the end of a duration.
 fuzz() {
-	found=$("$go" run ./internal/testtier/find fuzz)
+	found=$("$go" run ./internal/testkit/testtier/find fuzz)
 	for package in ${found#* }; do
 		"$go" test -c -vet=off -ldflags='-s -w' -o "$work/test" "$package"
 		for target in $(cd "$package" && "$work/test" -test.list '^Fuzz'); do
@@ -83,7 +83,7 @@ lintAll() {
 	! git ls-files '*.go' | xargs gofmt -l | grep . || return
 	staticcheck=$("$go" tool -n staticcheck)
 	"$go" -C examples/hosts/go mod tidy || return # it may lag behind the main module
-	for module in . kubernetes examples/hosts/go; do
+	for module in . examples/kubernetes examples/hosts/go; do
 		(cd "$module" && "$go" vet ./... && "$staticcheck" ./...) || return
 	done
 }
@@ -100,7 +100,7 @@ run() {
 	race) CGO_ENABLED=1 together race -race ;;
 	ci)
 		together ci -timeout 20m # cmd/chaos shares the processors with all other packages, and then takes 7 minutes
-		"$go" test -C kubernetes -count=1 -vet=off ./...
+		"$go" test -C examples/kubernetes -count=1 -vet=off ./...
 		;;
 	long | languages) together "$tier" -timeout 45m ;;
 	fuzz) fuzz ;;

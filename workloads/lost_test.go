@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )

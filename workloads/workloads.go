@@ -1,14 +1,12 @@
 // Package workloads lists the kinds of work that a worker does under the lock, such as incrementing a counter. Each
 // workload has its own folder. The folder resource has the data that the lock protects.
-//
-// Rank: the experiment (see docs/internals/architecture.md).
 package workloads
 
 import (
 	"fmt"
 	"slices"
 
-	"lockchaos/internal/nearest"
+	"lockchaos/internal/text/nearest"
 	"lockchaos/workloads/counter"
 	"lockchaos/workloads/giftcard"
 	"lockchaos/workloads/nightly"

@@ -11,7 +11,7 @@ jobs:
     container: {image: "golang:1.26-bookworm", options: --init --cap-add SYS_PTRACE --shm-size 1g}
     steps:
       - uses: actions/checkout@v6
-        with: {fetch-depth: 0, persist-credentials: false} # lint compares with the releases
+        with: {persist-credentials: false}
       - uses: actions/cache@v5 # Maven uses the home folder of root, but ~ is another folder in a container job
         with:
           path: |

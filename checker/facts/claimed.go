@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // collectAbilities reads what the hosts have announced. All hosts run the same lock.

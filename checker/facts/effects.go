@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Effect is one operation at the resource.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Fault is one fault of the run, with the events of its steps.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Grant is a successful acquire and everything that its host did with the lock.

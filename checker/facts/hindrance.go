@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Hindrance says how faults kept an operation from removing a lock.

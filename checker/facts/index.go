@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // A long history has a million events, so a rule about one grant must not look at all of them.

@@ -7,7 +7,7 @@ import (
 	"sort"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Interval is one element of Grant.Promise, Grant.Belief or Resource.Slots. It is half-open: [Start, End).

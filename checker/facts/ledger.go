@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 	"lockchaos/workloads/workload"
 )
 

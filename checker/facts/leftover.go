@@ -3,7 +3,7 @@ package facts
 import (
 	"slices"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Origin says how a lock came to stay on a server although its host did not use it.

@@ -5,7 +5,7 @@ import (
 	"sort"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // LongestOutage returns the longest time in which hosts kept asking for a lock, and nobody got it or worked with it.

@@ -3,7 +3,7 @@ package facts
 import (
 	"slices"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // gradual lists the effects that reach their targets one after the other. They are complete only at

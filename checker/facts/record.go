@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // UntoldLoss reports whether an answer of g is wrong only because its library never tells of a loss: a

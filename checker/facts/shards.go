@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // SplitsCluster reports whether a fault cut links between nodes that choose their master without Sentinels, and

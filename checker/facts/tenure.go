@@ -6,7 +6,7 @@ import (
 	"sort"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // collectReporters finds the host that reported each owner value. A value that several hosts

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // term is a change of a lease on one server.

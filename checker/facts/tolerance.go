@@ -3,7 +3,7 @@ package facts
 import (
 	"time"
 
-	"lockchaos/internal/tolerance"
+	"lockchaos/internal/history/tolerance"
 )
 
 // Rounding is how far two calculations of one deadline may differ, if it is kept in whole milliseconds.

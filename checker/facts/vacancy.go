@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Vacancy is a time in which a host should get the lock: it had room for one more holder, and no

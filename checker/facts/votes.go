@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // attachTenures finds the tenures of each grant: those of its host that overlap the acquire.

@@ -3,7 +3,7 @@ package facts
 import (
 	"slices"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Working returns the intervals in which the hosts worked as holders of a lock, sorted by start. Each lasts from

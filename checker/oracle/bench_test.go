@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 	"lockchaos/workloads/counter"
 )
 

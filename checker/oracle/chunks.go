@@ -9,7 +9,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // chunk is a part of a history that can be checked by itself.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"lockchaos/checker/facts"
-	"lockchaos/checker/notation"
-	"lockchaos/history"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/notation"
 )
 
 func parse(t *testing.T, lines string) *history.History {

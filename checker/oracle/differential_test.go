@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/history"
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/testtier"
 )
 
 // With a sound server and its whole ledger, both oracles give the same answer. A history that is cut off anywhere

@@ -13,7 +13,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle/internal/counter"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // The properties that both oracles judge.

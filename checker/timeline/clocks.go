@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Clock is an interval in which the clock of a node was wrong. Offset is the error at its

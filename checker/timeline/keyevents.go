@@ -9,8 +9,8 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
-	"lockchaos/history"
-	"lockchaos/internal/targets"
+	"lockchaos/internal/history"
+	"lockchaos/internal/text/targets"
 )
 
 // LaneResource is the lane for moments at the resource.

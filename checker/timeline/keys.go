@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Key is an interval in which one node stored the key of the lock for a host, as the node

@@ -6,7 +6,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Latency is how long the operations of one kind took, over the whole run.

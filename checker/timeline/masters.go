@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Master is an interval in which a node was the master. It begins when a Sentinel names the node, or when the node

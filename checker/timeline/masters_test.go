@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"lockchaos/checker/notation"
+	"lockchaos/internal/testkit/notation"
 )
 
 func TestMasters(t *testing.T) {

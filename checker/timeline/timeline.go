@@ -8,7 +8,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Timeline holds the data for drawing a run. Drawing code need not compute anything from the history.

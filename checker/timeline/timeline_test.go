@@ -14,9 +14,9 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
-	"lockchaos/checker/notation"
-	"lockchaos/history"
-	"lockchaos/internal/golden"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/golden"
+	"lockchaos/internal/testkit/notation"
 )
 
 func TestTimeline(t *testing.T) {

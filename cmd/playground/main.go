@@ -17,9 +17,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"lockchaos/cluster/sim/vtime"
-	"lockchaos/serve"
-	"lockchaos/serve/play"
+	"lockchaos/internal/cli/serve"
+	"lockchaos/internal/cli/serve/play"
+	"lockchaos/internal/cluster/sim/vtime"
 )
 
 func main() {

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"syscall/js"
 
-	"lockchaos/cluster/sim/vtime"
+	"lockchaos/internal/cluster/sim/vtime"
 )
 
 // main is the program of the Web Worker. Each message from the page is a query, and the worker

@@ -3,8 +3,8 @@ package main
 import (
 	"context"
 
-	"lockchaos/results"
-	"lockchaos/serve/play"
+	"lockchaos/internal/cli/serve/play"
+	"lockchaos/internal/engine/results"
 )
 
 // simulator runs tasks in this process. The function runs its argument in a bubble of virtual time.

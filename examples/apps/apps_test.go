@@ -8,11 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/cluster"
-	"lockchaos/cluster/local"
-	"lockchaos/internal/redistest"
-	"lockchaos/internal/stalltest"
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/protocol/pglogin"
+	"lockchaos/internal/testkit/redistest"
+	"lockchaos/internal/testkit/stalltest"
+	"lockchaos/internal/testkit/testtier"
 )
 
 // scripts/deps.sh installs packages for Debian's Python. Another python3 may be first in PATH.
@@ -37,8 +38,8 @@ func TestApps(t *testing.T) {
 	}
 	env := append(os.Environ(), "PYTHONDONTWRITEBYTECODE=1", fmt.Sprint("LOCK_SECONDS=", stalltest.Lease(2*time.Second).Seconds()),
 		"REDIS_URL=redis://"+net.JoinHostPort(redisHost, redisPort), "REDIS_HOST="+redisHost, "REDIS_PORT="+redisPort,
-		"DATABASE_URL="+cluster.PostgresURL(addr, password),
-		"PGHOST="+pgHost, "PGPORT="+pgPort, "PGUSER="+cluster.PostgresUser, "PGPASSWORD="+password, "PGDATABASE=template1")
+		"DATABASE_URL="+pglogin.URL(addr, password),
+		"PGHOST="+pgHost, "PGPORT="+pgPort, "PGUSER="+pglogin.User, "PGPASSWORD="+password, "PGDATABASE=template1")
 
 	for name, command := range commands {
 		for _, variant := range []string{"Unfenced", "Fenced"} {

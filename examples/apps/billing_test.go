@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/cluster/local/process"
-	"lockchaos/internal/subprocess"
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/cluster/local/process"
+	"lockchaos/internal/sys/subprocess"
+	"lockchaos/internal/testkit/testtier"
 )
 
 func TestBilling(t *testing.T) {
@@ -33,7 +33,7 @@ func TestBilling(t *testing.T) {
 						args = []string{"--serve", billing + " serve --server.port=" + strconv.Itoa(port.Number),
 							"--", "curl", "-sf", "--noproxy", "*", "-X", "POST", port.Addr() + "/" + lock + "/" + c.variant}
 					}
-					cmd := exec.CommandContext(t.Context(), testtier.Program(t, "../.."), append([]string{"app", "--twice", "--results", t.TempDir(), "--setup", billing + " setup"}, args...)...)
+					cmd := exec.CommandContext(t.Context(), testtier.Program(t), append([]string{"app", "--twice", "--results", t.TempDir(), "--setup", billing + " setup"}, args...)...)
 					cmd.SysProcAttr = subprocess.Attributes()
 					out, err := cmd.CombinedOutput()
 					if cmd.ProcessState.ExitCode() != c.exit || !strings.Contains(string(out), c.says) {
@@ -63,7 +63,7 @@ func BenchmarkBilling(b *testing.B) {
 	} {
 		b.Run(name, func(b *testing.B) {
 			var seconds [2]float64
-			for i, program := range []string{earlier, testtier.Program(b, "../..")} {
+			for i, program := range []string{earlier, testtier.Program(b)} {
 				cmd := exec.CommandContext(b.Context(), program, append([]string{"app", "--twice", "--results", b.TempDir(), "--setup", billing + "setup"}, args...)...)
 				cmd.SysProcAttr = subprocess.Attributes()
 				start := time.Now()

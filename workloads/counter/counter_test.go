@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"lockchaos/history"
-	"lockchaos/internal/golden"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/golden"
 	"lockchaos/workloads/counter"
 	"lockchaos/workloads/workload"
 )

@@ -6,7 +6,7 @@ import (
 	"context"
 	"fmt"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 	"lockchaos/workloads/workload"
 )
 

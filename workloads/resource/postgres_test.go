@@ -13,12 +13,13 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lockchaos/cluster"
-	"lockchaos/cluster/local"
-	"lockchaos/history"
-	"lockchaos/internal/golden"
-	"lockchaos/internal/redistest"
-	"lockchaos/internal/testtier"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/history"
+	"lockchaos/internal/protocol/pglogin"
+	"lockchaos/internal/testkit/golden"
+	"lockchaos/internal/testkit/redistest"
+	"lockchaos/internal/testkit/testtier"
 	"lockchaos/workloads/counter"
 	"lockchaos/workloads/resource"
 	"lockchaos/workloads/resource/postgres"
@@ -77,7 +78,7 @@ func startPostgres(t *testing.T) *database {
 // exec runs statements over a separate connection.
 func (p *database) exec(t *testing.T, sql string) string {
 	t.Helper()
-	conn, err := pgx.Connect(t.Context(), cluster.PostgresURL(p.addr, p.Password()))
+	conn, err := pgx.Connect(t.Context(), pglogin.URL(p.addr, p.Password()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -327,7 +328,7 @@ func TestPostgresBroken(t *testing.T) {
 		"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event_type = 'Lock'": history.Unknown,
 		"SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event_type = 'Lock'":    history.Failed,
 	} {
-		locker, err := pgx.Connect(t.Context(), cluster.PostgresURL(p.addr, p.Password()))
+		locker, err := pgx.Connect(t.Context(), pglogin.URL(p.addr, p.Password()))
 		if err != nil {
 			t.Fatal(err)
 		}

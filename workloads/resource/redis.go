@@ -10,8 +10,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"lockchaos/history"
-	"lockchaos/internal/plainjson"
+	"lockchaos/internal/history"
+	"lockchaos/internal/text/plainjson"
 	"lockchaos/workloads/workload"
 )
 

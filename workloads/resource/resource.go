@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 	"lockchaos/workloads/workload"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"lockchaos/history"
-	"lockchaos/internal/golden"
-	"lockchaos/internal/redistest"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/golden"
+	"lockchaos/internal/testkit/redistest"
 	"lockchaos/workloads/counter"
 	"lockchaos/workloads/resource"
 	"lockchaos/workloads/workload"

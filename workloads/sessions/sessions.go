@@ -7,7 +7,7 @@ import (
 	"context"
 	"fmt"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 	"lockchaos/workloads/workload"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"lockchaos/internal/concurrent"
+	"lockchaos/internal/sys/concurrent"
 )
 
 // Run does the work of one host. Before each try to take the lock, it calls more with the number of

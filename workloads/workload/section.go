@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"lockchaos/history"
-	"lockchaos/internal/concurrent"
+	"lockchaos/internal/history"
+	"lockchaos/internal/sys/concurrent"
 )
 
 // Update is the usual critical section: read, decide, work, write, release. decide gets the answer

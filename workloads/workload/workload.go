@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Workload is one kind of work. Its code is in its own folder.

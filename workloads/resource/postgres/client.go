@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"golang.org/x/sys/unix"
 
-	"lockchaos/cluster"
+	"lockchaos/internal/protocol/pglogin"
 )
 
 // client is a small pool of connections from one host to a server. It does not use the pool of pgx,
@@ -103,7 +103,7 @@ func (c *client) put(conn *pgx.Conn) {
 }
 
 func (c *client) connect(ctx context.Context) (*pgx.Conn, error) {
-	cfg, err := pgx.ParseConfig(cluster.PostgresURL(c.addr, c.password) + "&target_session_attrs=any")
+	cfg, err := pgx.ParseConfig(pglogin.URL(c.addr, c.password) + "&target_session_attrs=any")
 	if err != nil {
 		return nil, err
 	}

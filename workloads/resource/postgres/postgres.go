@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 	"lockchaos/workloads/resource"
 	"lockchaos/workloads/workload"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 func TestSharesNoCodeWithTheOtherChecker(t *testing.T) {
@@ -18,7 +18,7 @@ func TestSharesNoCodeWithTheOtherChecker(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, path := range p.Imports {
-		if strings.HasPrefix(path, "lockchaos/") && path != "lockchaos/history" {
+		if strings.HasPrefix(path, "lockchaos/") && path != "lockchaos/internal/history" {
 			t.Errorf("the package imports %s", path)
 		}
 	}

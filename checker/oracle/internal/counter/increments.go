@@ -6,7 +6,7 @@ import (
 	"cmp"
 	"slices"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // Workload is the name of the workload that this package models.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // A picture shows so few increments before and after the first illegal one that it fits one screen.

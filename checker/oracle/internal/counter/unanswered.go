@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"lockchaos/history"
+	"lockchaos/internal/history"
 )
 
 // settle counts each write without a reply that the ledger has taken. If the ledger is missing or cut off, settle

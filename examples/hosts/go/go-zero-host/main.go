@@ -11,8 +11,8 @@ import (
 	"github.com/zeromicro/go-zero/core/logx"
 	"github.com/zeromicro/go-zero/core/stores/redis"
 
-	"lockchaos/host"
-	"lockchaos/locks"
+	"lockchaos/internal/client/host"
+	"lockchaos/internal/client/locks"
 )
 
 func main() {

@@ -16,8 +16,8 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
-	"lockchaos/host"
-	"lockchaos/locks"
+	"lockchaos/internal/client/host"
+	"lockchaos/internal/client/locks"
 )
 
 func main() {

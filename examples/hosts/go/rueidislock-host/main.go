@@ -11,8 +11,8 @@ import (
 	"github.com/redis/rueidis"
 	"github.com/redis/rueidis/rueidislock"
 
-	"lockchaos/host"
-	"lockchaos/locks"
+	"lockchaos/internal/client/host"
+	"lockchaos/internal/client/locks"
 )
 
 func main() {

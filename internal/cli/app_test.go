@@ -1,0 +1,85 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/testkit/redistest"
+	"lockchaos/internal/testkit/stalltest"
+	"lockchaos/internal/testkit/testtier"
+)
+
+// A wrong call is an error of the user, and the message says what is wrong.
+func TestAppRefuses(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	testtier.Needs(t, testtier.Redis)
+	t.Parallel()
+	for _, test := range []struct{ args, says string }{
+		{"", "needs a command"},
+		{"--only sleep -- true", `unknown experiment "sleep"`},
+		{"--quiet 0 -- true", "at least one run without a fault"},
+		{"--timeout 0s -- true", "use a positive time"},
+		{"--env X -- true", "use NAME=redis"},
+		{"--redis 192.0.2.1:6379 -- true", "--i-own-these-servers"},
+		{"--redis 127.0.0.1:1 -- true", "connection refused"},
+		{"--redis http://127.0.0.1 -- true", "http://127.0.0.1"},
+		{"--postgres mysql://127.0.0.1/shop -- true", "use host:port or a URL such as postgres://"},
+		{"--check true -- true", "--check needs --twice"},
+		{"--twice --only expire -- true", "leave them out with --twice"},
+		{"--twice --serve {port} -- true", "both in --serve and in the command"},
+		{"--through 3306 -- true", "use NAME=host:port"},
+		{"--through DB=127.0.0.1:70000 -- true", "between 1 and 65535"},
+		{"-- /nothing/here", "no such file"},
+		{"-- false", "the command fails without any fault"},
+		{"-- true", "sent nothing to Redis through chaos"},
+	} {
+		t.Run(test.args, func(t *testing.T) {
+			t.Parallel()
+			c := command(t, append([]string{"app", "--results", t.TempDir()}, strings.Fields(test.args)...)...)
+			if code := c.run(t); code != results.ExitUsage || !strings.Contains(c.errOut.String(), test.says) {
+				t.Errorf("exit code %d, and it does not say %q: %s", code, test.says, c.errOut.String())
+			}
+		})
+	}
+}
+
+// If the program ends for any reason, the command and its children end, too. The keys of a quiet
+// run stay.
+func TestAppEnds(t *testing.T) {
+	t.Parallel()
+	for _, signal := range []os.Signal{os.Interrupt, os.Kill} {
+		t.Run(signal.String(), func(t *testing.T) {
+			t.Parallel()
+			redis := redistest.Start(t)
+			dir := t.TempDir()
+			// The lock has no TTL, and the sleep is a child of a child.
+			script := filepath.Join(dir, "work.sh")
+			keep(t, script, `redis-cli -u "$REDIS_URL" SET lock:1 me NX
+redis-cli -u "$REDIS_URL" -n 3 SET lock:1 me NX
+touch "$1"
+(sleep 1000; true)`)
+			alive := filepath.Join(dir, "alive")
+			root := t.TempDir()
+			c := command(t, "app", "--results", root, "--redis", redis.Addr, "--", "sh", script, alive)
+			if err := c.cmd.Start(); err != nil {
+				t.Fatal(err)
+			}
+			if !stalltest.Eventually(func() bool { _, err := os.Stat(alive); return err == nil }) {
+				t.Fatalf("the command was not run: %s", c.errOut.String())
+			}
+			if err := c.cmd.Process.Signal(signal); err != nil {
+				t.Fatal(err)
+			}
+			c.wait(t) // until all children have ended
+			if marks := trendOf(reported(t, root, "--trend")); len(marks) != 1 || marks[0] != string(results.Unanswered) {
+				t.Errorf("the trend has %q, expected an incomplete result", marks)
+			}
+			if keys := redis.Info(t.Context(), "keyspace").Val(); strings.Count(keys, "keys=1") != 2 {
+				t.Errorf("keys are missing: %s", keys)
+			}
+		})
+	}
+}

@@ -1,0 +1,61 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"lockchaos/internal/cli/exit"
+	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/engine/results"
+)
+
+// rangeOf returns the names of the first and the last directory in brackets. It returns "" if there
+// are none.
+func rangeOf(dirs []string) string {
+	switch n := len(dirs); n {
+	case 0:
+		return ""
+	case 1:
+		return " (" + filepath.Base(dirs[0]) + ")"
+	default:
+		return fmt.Sprintf(" (%s to %s)", filepath.Base(dirs[0]), filepath.Base(dirs[n-1]))
+	}
+}
+
+const cleanHelp = `clean deletes old results from the results directory. It keeps the newest ones for each thing that you have tested, such as each suite or each search. It does not ask before it deletes.`
+
+func cleanCommand() *cobra.Command {
+	var keep int
+	var root string
+	cmd := &cobra.Command{
+		Use:     "clean",
+		Short:   "Delete old results",
+		Long:    cleanHelp,
+		Example: `  chaos clean --keep 30`,
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if keep < 1 {
+				return exit.Usage(fmt.Errorf("--keep %d: expected 1 or more", keep))
+			}
+			old, kept, err := kinds.Surplus(root, keep)
+			if absent := errors.Is(err, fs.ErrNotExist); err != nil && (!absent || cmd.Flags().Changed("results")) {
+				return exit.Usage(err)
+			}
+			for _, dir := range old {
+				if err := os.RemoveAll(dir); err != nil {
+					return exit.Harness(err)
+				}
+			}
+			fmt.Fprintf(cmd.OutOrStdout(), "clean-up of %s: %d removed%s, %d kept\n", root, len(old), rangeOf(old), kept)
+			return nil
+		},
+	}
+	cmd.Flags().IntVar(&keep, "keep", 20, "how many of the newest results to keep for each thing that you have tested")
+	cmd.Flags().StringVar(&root, "results", results.DefaultRoot, "the directory with the saved results")
+	return cmd
+}

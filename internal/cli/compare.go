@@ -1,0 +1,102 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"lockchaos/internal/cli/exit"
+	"lockchaos/internal/cli/pair"
+	"lockchaos/internal/cli/show"
+	"lockchaos/internal/report"
+	"lockchaos/internal/report/page"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/nearest"
+)
+
+// compareFormats lists the formats of a comparison, in the order of the help text.
+var compareFormats = []struct {
+	name  string
+	write func(*report.Comparison, io.Writer) error
+}{
+	{"terminal", (*report.Comparison).Terminal}, {"markdown", (*report.Comparison).Markdown}, {"json", (*report.Comparison).JSON},
+	{"html", func(x *report.Comparison, w io.Writer) error { return page.Compare(w, x) }},
+}
+
+func compareCommand() *cobra.Command {
+	var format, file, failOn, saveTo string
+	var names []string
+	for _, f := range compareFormats {
+		names = append(names, f.name)
+	}
+	cmd := &cobra.Command{
+		Use:   "compare BEFORE AFTER",
+		Short: "Show what changed between two saved results",
+		Long: `compare shows what changed between two saved results of the same kind, for
+example before and after an upgrade.
+
+Each argument is a folder with results, a failure file, or "latest".
+"compare latest latest" compares the newest result with the one before it. It
+prefers a finished result of the same test.
+
+With --fail-on new, the exit code says whether something got worse:
+  0   AFTER has no new failure
+  1   AFTER has a failure that BEFORE lacks
+  2   a result is inconclusive, and may hide a new failure
+  64  a result is missing, or the two have nothing in common
+  70  a run of AFTER ended with an error`,
+		Example: `  chaos compare latest latest
+  chaos compare before/ latest --fail-on new --save failures/
+  chaos compare before/ after/ -o changes.md`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) != 2 {
+				return fmt.Errorf("compare needs two directories, such as: chaos compare results/runs/<id> latest (%d given)", len(args))
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			format, err := formatOf(cmd, format, file)
+			if err != nil {
+				return err
+			}
+			i := slices.Index(names, format)
+			if i < 0 {
+				return exit.Usage(fmt.Errorf("--format %q%s", format, nearest.Instead(format, names)))
+			}
+			if failOn != "" && failOn != "new" {
+				return exit.Usage(fmt.Errorf("--fail-on %q: expected new", failOn))
+			}
+			old, now, err := pair.SidesOf(args[0], args[1])
+			if err != nil {
+				return exit.Usage(err)
+			}
+			x, err := pair.Compare(old, now)
+			if err != nil {
+				return err
+			}
+			err = show.Save(cmd.OutOrStdout(), file, func(w io.Writer) error { return compareFormats[i].write(x, w) })
+			if err != nil {
+				return err
+			}
+			if saveTo != "" {
+				err = saveNewFailures(clean.NewScreen(os.Stderr), x.Failures, saveTo)
+			}
+			if failOn == "" {
+				return err
+			}
+			if err != nil { // only a new failure has a file, and its exit code matters more
+				exit.Print(err)
+			}
+			return pair.FailOnNew(x, old, now)
+		},
+	}
+	cmd.Flags().StringVar(&format, "format", "terminal", strings.Join(names, ", "))
+	cmd.Flags().StringVar(&failOn, "fail-on", "", "with \"new\", exit with 1 if AFTER has a new failure")
+	cmd.Flags().StringVar(&saveTo, "save", "", "write a file for each new failure into this `folder`")
+	cmd.Flags().StringVarP(&file, "output", "o", "", "write to this `file`; its ending sets the format")
+	return cmd
+}

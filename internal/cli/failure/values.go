@@ -1,0 +1,134 @@
+package failure
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/goccy/go-yaml"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/program"
+	"lockchaos/internal/text/redact"
+)
+
+// This file puts back the values that a failure file lacks.
+
+func (l lock) redacted() lock {
+	return lock{redact.Command(l.Command), redact.Settings(l.Command, l.Settings), redact.Settings(l.Command, l.Options)}
+}
+
+// filled returns the lock with next() in place of each redacted value: first in the command, and then in the settings.
+func (l lock) filled(next func() string) lock {
+	l = lock{slices.Clone(l.Command), maps.Clone(l.Settings), maps.Clone(l.Options)}
+	for i, word := range l.Command {
+		if public, lacks := strings.CutSuffix(word, redact.Mark); lacks {
+			l.Command[i] = public + next()
+		}
+	}
+	for _, settings := range []map[string]any{l.Settings, l.Options} {
+		for _, name := range slices.Sorted(maps.Keys(settings)) {
+			if settings[name] == redact.Mark {
+				settings[name] = settingOf(next())
+			}
+		}
+	}
+	return l
+}
+
+// settingOf reads a value as --option does. A text that is no YAML stays as it is.
+func settingOf(text string) (value any) {
+	if err := yaml.Unmarshal([]byte(text), &value); err != nil || value == nil {
+		return text
+	}
+	return value
+}
+
+// variables returns the lock with $VALUE1, $VALUE2 … in place of its redacted values, and their number.
+func (l lock) variables() (with lock, n int) {
+	with = l.filled(func() string { n++; return fmt.Sprint("$VALUE", n) })
+	return with, n
+}
+
+// Supply gives the saved adapter its values. Without any, it takes them from own, the command of --lock, if that is
+// the same adapter.
+func (o *Opened) Supply(values, own []string) error {
+	switch _, n := o.lock.variables(); {
+	case values == nil && n > 0 && slices.Equal(redact.Command(own), o.lock.Command):
+		values = redact.Values(own)
+	case values == nil:
+		return nil
+	case len(values) != n:
+		return fmt.Errorf("--value: got %s, but the file lacks %d", plural.Count(len(values), "value"), n)
+	}
+	o.lock = o.lock.filled(func() string {
+		if len(values) == 0 { // a command has no settings
+			return redact.Mark
+		}
+		next := values[0]
+		values = values[1:]
+		return next
+	})
+	w := rewriter{o.lock, unchanged}
+	for _, name := range []string{results.ManifestFile, results.ScenarioFile} {
+		data, err := maxUnpacked.ReadRegular(filepath.Join(o.Run, name))
+		if errors.Is(err, fs.ErrNotExist) { // a schedule has no scenario
+			continue
+		}
+		if err == nil {
+			data, err = w.file(name, data)
+		}
+		if err := cmp.Or(err, results.SaveBytes(o.Run, name, data)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// CheckValues returns an error if a command, or the settings that it gets, lack a value. again is this call of replay.
+func (o *Opened) CheckValues(command []string, again string) error {
+	if _, n := (lock{command, o.lock.Settings, o.lock.Options}).variables(); n == 0 || !redact.IsAdapter(command) {
+		return nil
+	}
+	with, n := o.saved.variables()
+	adapter := strings.Join(with.Command, " ")
+	for _, settings := range []map[string]any{with.Settings, with.Options} {
+		for _, name := range slices.Sorted(maps.Keys(settings)) {
+			adapter += fmt.Sprintf(", with %s=%v", name, settings[name])
+		}
+	}
+	for i := range n {
+		again += fmt.Sprintf(` --value "${VALUE%d?}"`, i+1)
+	}
+	return fmt.Errorf("the file lacks %s of the adapter:\n  %s\nPut each into its variable, and run:\n  %s\nOr ask the sender to run:\n  %s",
+		plural.Count(n, "value"), oneLine(adapter), again, o.packAgain("--show-values"))
+}
+
+// packAgain returns the sender's command that writes this file again, with a further flag.
+func (o *Opened) packAgain(flag string) string {
+	line := "chaos report " + program.Quote("./"+cmp.Or(o.index.Run, "RUN")) + " -o failure" + Extension
+	if o.incident != "" {
+		line += " --incident=" + program.Quote(o.incident)
+	}
+	for _, name := range o.index.Include {
+		line += " --include=" + program.Quote(name)
+	}
+	if _, n := o.saved.variables(); n == 0 && !reflect.DeepEqual(o.saved, o.saved.redacted()) {
+		line += " --show-values"
+	}
+	if !strings.HasSuffix(line, " "+flag) {
+		line += " " + flag
+	}
+	return oneLine(line)
+}
+
+// oneLine makes a stranger's text harmless for a terminal, and cuts nothing.
+func oneLine(text string) string { return clean.Line(text, 2*len(text)+100) }

@@ -1,0 +1,268 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"lockchaos/internal/cli/call"
+	"lockchaos/internal/cli/exit"
+	"lockchaos/internal/cli/failure"
+	"lockchaos/internal/cli/hostcmd"
+	"lockchaos/internal/cli/show"
+	"lockchaos/internal/commands/hammer"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/nearest"
+	"lockchaos/internal/text/program"
+	"lockchaos/workloads"
+)
+
+type hammerFlags struct {
+	runFlags
+	options  hammer.Options
+	output   string
+	ownRedis stagingFlags
+}
+
+func newHammerFlags() *hammerFlags {
+	return &hammerFlags{runFlags: runFlags{trials: 1, format: "terminal"}, options: hammer.Defaults()}
+}
+
+func hammerCommand() *cobra.Command { return newHammerFlags().command() }
+
+const hammerHelp = `hammer shows what each fault does to a lock: whether two workers get it at once, and whether the work goes on. The workers add 1 to a counter under the lock, while chaos injects the faults. By default, it tests one Redis, Sentinel and Redlock: each alone, with a fence, and with a version number. Every lock gets the same faults. It prints a table, and writes an HTML page with plots.
+
+It then simulates what a year costs with each lock, with your --ttl and --down-after or stock ones. It names the lock with the fewest machines whose minutes without work fit --budget. --assume changes how often each machine fails, and for how long. Give a rate, a length or both:
+  deaths=2/year,15m      It dies until its repair.
+  crashes=2/year,100ms   It crashes, and is back at once.
+  hangs=2/year,20s       It hangs.
+  cuts=0.5/year,1m       It is cut off alone.
+  splits=0.5/year,1m     It is cut off with a worker.
+  jumps=0.5/year,1m      Its clock is set forward.
+  upgrades=4/year,10s    It is stopped in its turn, a master after a planned failover.
+  jobs=2/s               The rate of jobs. Without it, --rest decides.
+
+Faults of the worker that has the lock:
+  pause              The worker checks its lease, and is paused until after the lease has ended.
+  late-write         The worker's write arrives after the lease has ended.
+  holder-crash       The worker dies, and a new process takes its place.
+
+Faults of a server that stores the lock. Each strikes during a stretched hold, to show a second holder, and during your own --work, to measure the outage:
+  restart            The server restarts without its disk.
+  minority-restart   Only three of five servers get the lock. Then one of the three restarts without its disk.
+  clock-jump         The server's clock jumps forward.
+  minority-clock     Only three of five servers get the lock. Then the clock of one of the three jumps forward.
+  crash              The server dies, and stays down until each worker is back, or a lease and a failover are over.
+  lagging-crash      The master dies before its replicas have the lock. This fault gets a lease that outlasts the failover.
+  server-pause       The server hangs for longer than a failover and the timeouts of the clients.
+  delay              Toxiproxy slows down the connections to the server. This fault is not in the default list.
+  partition          The server and the holder are cut off from all others.
+
+Failovers of a managed Redis (use --locks managed, or add :nodes=managed to a lock):
+  dropped            The connections to the old primary are closed.
+  demoted            The old primary keeps them open, and replies READONLY.
+  silent             The old connections get no reply, and are not closed.
+  two-primaries      The old primary keeps them open, and still accepts writes.
+
+With --faults random, nothing is staged. Partitions, late commands, resets, toxics, pauses, deaths, restarts, failovers and clock skew overlap, in a new mix for each round. The table lists the causes of two holders, and each cause gets a failure file.
+
+With --redis, the lock is on your own Redis. chaos then injects no fault, and you start a failover yourself. At the end, chaos opens a new connection to your Redis. The exit code is then 70 if the server is down, 64 if it refuses the login, 3 if workers hang or stay on the old primary, and 1 if a leftover key blocks the lock.
+
+Exit codes:
+  0    Each fault in the table, and each that you named, was tested. Every guard kept its data right. Faults may have caused two holders, outages or a stuck fence.
+  1    A client has a bug, two leases were valid at once without a fault, or data was damaged despite its guard.
+  2    The result is inconclusive. For example, no other worker asked for the lock during a fault, or chaos could not see the lock.
+  3    A lock stayed stuck, or a worker never got it again.
+  64   A flag is wrong, or your adapter does not start.
+  70   chaos or the machine failed. For example, a server died by itself.
+  130  The test was interrupted. It prints the counts so far.`
+
+func (f *hammerFlags) command() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "hammer",
+		Short: "Show which faults break each lock, and which lock to take",
+		Long:  hammerHelp + seeManual("hammer"),
+		Example: `  chaos hammer
+  chaos hammer --on sim --ttl 30s --work 200ms --assume deaths=1h --budget 99.9%
+  chaos hammer --faults random --on sim --for 24h --guard none
+  chaos hammer --for 30m --locks redlock:hardened,redisson@4.8.0
+  chaos hammer --locks etcd --work 0s-2s --faults server-pause --every 5s
+  chaos hammer --lock ./my-lock --nodes 1,sentinel,5
+  chaos hammer --locks redis-py@8.2.1:nodes=managed
+  chaos hammer --redis rediss://staging.example:6380 --i-own-these-servers`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
+			c, err := f.plan(func(command []string) error { return hostcmd.CheckTyped(cmd.Context(), command) })
+			if err != nil {
+				return exit.Usage(err)
+			}
+			return f.hammer(cmd.Context(), c, cmd.OutOrStdout())
+		},
+	}
+	flags, o := cmd.Flags(), &f.options
+	flags.StringSliceVar(&o.Locks, "locks", o.Locks, "the locks to test; chaos list shows their names, and chaos versus --help explains their settings")
+	flags.StringVar(&f.lock, "lock", "", "also test your own lock; give its command, such as \"python3 my_lock.py\"")
+	flags.StringVar(&f.nodes, "nodes", "", severalNodesHelp)
+	flags.DurationVar(&o.For, "for", 0, "how long the workers keep taking the lock (default: long enough for two faults of each kind, and at least 30s; with random faults 5m, or 1h in the simulation)")
+	flags.IntVar(&o.Workers, "workers", o.Workers, "how many workers compete for the lock")
+	flags.DurationVar(&o.TTL, "ttl", 0, "the length of a lease (default: 1s, or 2s with etcd)")
+	flags.StringVar(&o.Work, "work", o.Work, "how long a worker works while it has the lock: a time, or a range such as 0s-2s; it may outlast the lease")
+	flags.DurationVar(&o.Rest, "rest", o.Rest, "how long a worker rests after a release, at most one lease; with a shorter rest, refused workers also retry sooner")
+	flags.Int64Var(&o.Seed, "seed", o.Seed, "the random seed that decides the order, timing and length of the faults")
+	flags.StringSliceVar(&o.Faults, "faults", o.Faults, "the kinds of fault to stage, or random, or none")
+	flags.DurationVar(&o.Every, "every", 0, "the time from the start of one fault to the start of the next; staged faults never overlap (default: a gap of up to one TTL); with random faults, its mean for each machine")
+	flags.StringSliceVar(&o.Guards, "guard", nil, "the guards to test with each lock (default: none,fence-read,version, or none,version for a lock without fencing tokens)")
+	flags.StringVar(&o.Workload, "workload", o.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
+	flags.StringVar(&o.Persistence, "persistence", "", "what Redis saves: none, snapshots, or an append-only file that it syncs everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
+	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be unreachable before it is replaced (default: 1s)")
+	flags.StringArrayVar(&o.Assume, "assume", nil, "an assumption of the year, such as deaths=2/year,15m or jobs=5/s; repeat it for each one")
+	flags.StringVar(&o.Budget, "budget", "", "the share of a year in which the work must go on, or the time in which it may stop, such as 30m (default: 99.99%)")
+	flags.StringVar(&o.Accept, "accept", "", "a file with the findings to tolerate, such as foreign-release, one on each line")
+	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
+	f.remote.add(flags)
+	f.ownRedis.add(flags)
+	flags.IntVar(&f.jobs, "jobs", 0, "the most runs at once (default: up to five for each processor; with random faults in the simulation, one for each processor that has memory)")
+	flags.StringVar(&f.shard, "shard", "", "with random faults, run only one part of the rounds, such as 0/4 for the first of four parts; chaos merge joins the results")
+	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, comment, html, markdown or json")
+	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
+	call.AddInto(flags, &f.into)
+	return withLockHint(cmd)
+}
+
+// plan checks the flags. checkHost may refuse the command of a host.
+func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call, error) {
+	if err := f.readStaging(); err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(f.check(), f.readShard(f.flags.Changed)); err != nil {
+		return nil, err
+	}
+	if !slices.Contains(versusFormats, f.output) {
+		return nil, fmt.Errorf("--format %q%s", f.output, nearest.Instead(f.output, versusFormats))
+	}
+	o := f.options
+	if f.nodes == string(scenario.LayoutManaged) && !f.flags.Changed("locks") { // the default locks have no such failover
+		o.Locks = nil
+	}
+	var err error
+	if o.Locks, err = f.columnsOf(o.Locks); err != nil {
+		return nil, err
+	}
+	for name, value := range map[string]int64{"for": int64(o.For), "ttl": int64(o.TTL), "down-after": int64(o.DownAfter)} { // for the plan, 0 means the default
+		if value == 0 && f.flags.Changed(name) {
+			return nil, input.BadValue(name, "0s: expected more than 0")
+		}
+	}
+	o.SaveFailure, o.Bubble, o.HasRest = saveCause, inBubble, f.flags.Changed("rest")
+	o.World, o.CheckHost, o.Command = f.on, checkHost, program.Name()+" hammer"
+	for _, arg := range program.Typed(call.Of(results.KindHammer, f.flags)[1:]) {
+		flag, value, _ := strings.Cut(arg, "=")
+		if f.flags.Lookup(flag[2:]).NoOptDefVal != "" {
+			o.Command += " " + arg
+		} else if flag != "--seed" && flag != "--token-file" {
+			o.Command += " " + flag + " " + program.Quote(value)
+		}
+	}
+	o.Command += fmt.Sprintf(" --seed %d", o.Seed)
+	c, err := hammer.Plan(o)
+	if err == nil && f.part != nil {
+		err = c.Split(*f.part)
+	}
+	if err == nil && f.staging != nil {
+		err = f.staging.consent(f.remote.own)
+	}
+	return c, err
+}
+
+func (f hammerFlags) hammer(ctx context.Context, c *hammer.Call, out io.Writer) error {
+	if err := missingPrograms(f.options.Locks); err != nil {
+		return err
+	}
+	log.SetOutput(io.Discard) // the simulated libraries report each connection
+	batch, needed := c.Batch()
+	if !f.flags.Changed("locks") && f.lock == "" { // the user has asked for none of these locks by name
+		needed = nil
+	}
+	if f.on == scenario.Simulation {
+		batch.Jobs = min(batch.Jobs, cmp.Or(f.jobs, batch.Jobs))
+		runtime.GOMAXPROCS(batch.Jobs) // a further thread would only pass goroutines around
+	} else if f.jobsGiven {
+		batch.Jobs = f.jobs
+	}
+	var leftOut strings.Builder
+	jobs := batch.Jobs
+	err := f.inWorld(ctx, batch, needed, &leftOut, func(batch runner.Batch) error {
+		r := call.Heading(c.Describe(), call.Of(results.KindHammer, f.flags))
+		if err := call.Begin(r, f.results, f.into); err != nil {
+			return err
+		}
+		batch.Dir = r.Dir
+		if batch.Around != nil { // unlike run, hammer simulates on several threads
+			batch.Jobs = jobs
+		}
+		return call.EndWithReports(ctx, r, f.show(ctx, c, batch, out))
+	})
+	for line := range strings.Lines(leftOut.String()) {
+		if strings.HasPrefix(line, notePrefix) { // the answer names the locks and faults that were left out
+			fmt.Fprint(clean.NewScreen(os.Stderr), line)
+		}
+	}
+	return err
+}
+
+// show runs a hammer, and prints its answer.
+func (f hammerFlags) show(ctx context.Context, c *hammer.Call, batch runner.Batch, out io.Writer) error {
+	progress := clean.NewScreen(os.Stderr)
+	done, err := c.Run(ctx, batch, progress, show.Columns(progress))
+	if _, isFlag := errors.AsType[*input.FlagError](err); isFlag || errors.Is(err, runner.ErrCommand) {
+		return exit.Usage(err)
+	}
+	if _, isRefused := errors.AsType[*exit.Error](context.Cause(ctx)); done && !isRefused {
+		if f.output != "terminal" { // other formats allow no further line
+			fmt.Fprintln(progress, "page:", filepath.Join(batch.Dir, hammer.Page))
+		}
+		err = errors.Join(err, c.Write(out, f.output, batch.Dir, show.Columns(out)))
+		offerFailure(progress, batch.Dir, c.Describe())
+	}
+	switch {
+	case ctx.Err() != nil:
+		if errors.Is(err, context.Cause(ctx)) { // it may also have a real error
+			return err
+		}
+		return context.Cause(ctx)
+	case err != nil:
+		return exit.Harness(err)
+	}
+	return exit.Quietly(c.Describe().ExitCode)
+}
+
+// offerFailure says how to save the first failed check as one file.
+func offerFailure(out io.Writer, dir string, r *results.Result) {
+	i := slices.IndexFunc(r.Checks, func(c results.Check) bool { return c.Status == results.Failed })
+	if i < 0 {
+		return
+	}
+	check := r.Checks[i]
+	run := filepath.Join(dir, check.Run)
+	if check.Incident != "" {
+		fmt.Fprintf(out, "to share a failure as one file: %s report %s --incident %s -o %[3]s%s\n", program.Name(), program.Quote(run), check.Incident, failure.Extension)
+		fmt.Fprintf(out, "to tolerate every failure of this kind: write %s into a file, and pass --accept FILE\n", check.Incident)
+	} else if saved, err := results.OpenRun(run); err == nil {
+		failure.Offer(out, []*results.Assessment{saved.Assessment})
+	}
+}

@@ -1,0 +1,47 @@
+package cli
+
+import (
+	"path/filepath"
+	"testing"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/testkit/testtier"
+)
+
+func TestEachRandomCauseHasAFileThatReplays(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	root := t.TempDir()
+	command(t, "hammer", "--on", "sim", "--faults", "random", "--locks", "single", "--guard", "none", "--for", "3m", "--seed", "2", "--results", root).
+		expect(t, results.ExitExpected, "single-paused-holder.zip", "single-lost-lock.zip")
+	for _, cause := range []string{"paused-holder", "lost-lock"} {
+		command(t, "replay", filepath.Join(only(t, root), "single-"+cause+".zip")).
+			expect(t, 0, "the history is identical", "the saved failure ("+cause+") happened again")
+	}
+	whole := filepath.Join(only(t, root), "single-lost-lock.zip")
+	command(t, "shrink", whole).expect(t, 0, "single-lost-lock-shrunk.zip")
+	small := filepath.Join(only(t, root), "single-lost-lock-shrunk.zip")
+	command(t, "replay", small).expect(t, 0, "the saved failure (lost-lock) happened again")
+	for _, file := range []string{whole, small} {
+		command(t, "replay", file, "--lock", "redsync-single").expect(t, results.ExitUnexpected, "STILL THERE")
+	}
+}
+
+func TestAFileWithoutFaultsChecksAFix(t *testing.T) {
+	t.Parallel()
+	file := failureFile(t, "foreign-release", []string{"--faults", "random", "--for", "15s", "--guard", "none", "--locks", "single-bare-del", "--work", "800ms-1300ms"})
+	command(t, "replay", file).expect(t, 0, "happened again")
+	command(t, "replay", file, "--lock", "single-bare-del").expect(t, results.ExitUnexpected, "STILL THERE")
+	command(t, "replay", file, "--lock", "single").expect(t, 0, "as a control", "The bug is gone")
+}
+
+func TestRandomFaultsRefuseFlagsThatDoNotFit(t *testing.T) {
+	t.Parallel()
+	for says, flags := range map[string][]string{
+		"random: expected it alone":      {"--faults", "random,pause"},
+		"two faults of one machine":      {"--faults", "random", "--every", "10ms"},
+		"chaos leaves the servers alone": {"--faults", "random", "--redis", "redis://127.0.0.1:1"},
+	} {
+		command(t, append([]string{"hammer"}, flags...)...).expect(t, results.ExitUsage, says)
+	}
+}

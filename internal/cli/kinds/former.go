@@ -1,0 +1,98 @@
+package kinds
+
+import (
+	"encoding/csv"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lazy"
+)
+
+// Releases up to 0.10.0 named an adapter after its values. This file lets such a result stay the baseline of a new one.
+
+var wordOfName = lazy.Compile(`[a-z0-9][a-z0-9-]*`)
+
+// renameLocks gives the locks of a hammer or a comparison today's names.
+func renameLocks(r *results.Result) {
+	names := newNames(r)
+	if len(names) == 0 {
+		return
+	}
+	rename := func(text *string, most int) {
+		*text = wordOfName.ReplaceAllStringFunc(*text, func(word string) string {
+			if most--; most >= 0 && names[word] != "" {
+				return names[word]
+			}
+			return word
+		})
+	}
+	const first, all = 1, 1 << 30
+	for _, text := range []*string{&r.Subject, &r.Answer, &r.Decision} {
+		rename(text, all)
+	}
+	for i := range r.Locks {
+		rename(&r.Locks[i], first)
+	}
+	for i := range r.Checks {
+		rename(&r.Checks[i].Name, first)
+		rename(&r.Checks[i].Tested, first)
+	}
+	for i := range r.Rates {
+		rename(&r.Rates[i].Name, first)
+	}
+	for i := range r.Outages {
+		rename(&r.Outages[i].Name, first)
+	}
+	for i := range r.Cells {
+		rename(&r.Cells[i].Name, all)
+	}
+	for i := range r.Table {
+		rename(&r.Table[i].Lock, first)
+		rename(&r.Table[i].Name, first)
+	}
+}
+
+// newNames maps the former names of the locks in a call to today's. It returns nil if the result has today's.
+func newNames(r *results.Result) map[string]string {
+	if r.Kind != results.KindHammer && r.Kind != results.KindVersus {
+		return nil
+	}
+	names, saved := map[string]string{}, wordOfName.FindAllString(r.Subject, -1)
+	var former, today []string // with their settings, because only equal columns get a number
+	for _, text := range locksOf(r.Call) {
+		bare, settings := column.SplitSettings(text)
+		l, err := scenario.ParseLock(bare)
+		if err != nil || l.Title() != "" {
+			continue
+		}
+		variant := " " + string(l.Layout) + strings.Join(settings, ":")
+		was := scenario.Numbered(l.FormerName(), func(name string) bool { return slices.Contains(former, name+variant) })
+		is := scenario.Numbered(l.Name(), func(name string) bool { return slices.Contains(today, name+variant) })
+		former, today = append(former, was+variant), append(today, is+variant)
+		if was == is {
+			continue
+		}
+		if !slices.Contains(saved, was) {
+			return nil
+		}
+		names[was] = is
+	}
+	return names
+}
+
+// locksOf returns the values of --locks and --lock, in the order of their columns.
+func locksOf(call []string) []string {
+	var listed, own []string
+	for _, arg := range call {
+		switch flag, value, _ := strings.Cut(arg, "="); flag {
+		case "--locks":
+			listed, _ = csv.NewReader(strings.NewReader(value)).Read() // a damaged list names no lock
+		case "--lock":
+			own = append(own, value)
+		}
+	}
+	return append(listed, own...)
+}

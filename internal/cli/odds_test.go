@@ -1,0 +1,75 @@
+package cli
+
+import (
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/testkit/testtier"
+)
+
+func TestOdds(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	args := strings.Fields("odds --ttl 1s --work p50=40ms,p99=2s --rate 20/s")
+	plot := filepath.Join(t.TempDir(), "odds.svg")
+	command(t, append(args, "--pauses", "6/h,p50=80ms,p99=4s", "--target", "1/year", "--plot", plot)...).
+		expect(t, results.ExitExpected, "double runs in a million jobs (95 % interval", "TTL 1s, fence", "Target met with a watchdog: TTL")
+	if b, err := os.ReadFile(plot); err != nil || !strings.HasPrefix(string(b), "<svg") || strings.Contains(string(b), "<script") {
+		t.Errorf("the plot is %.40q: %v", b, err)
+	}
+	command(t, append(args, "--work", "40ms", "--lock", "redlock", "--price", "2", "--format", "markdown")...).
+		expect(t, results.ExitExpected, "if workers never pause: no double run seen; there are fewer than", "| TTL 1s |", "| cost a year |")
+	for flag, says := range map[string]string{
+		"--lock=postgres":    `--lock "postgres", expected one of single`,
+		"--ttl=0s":           "--ttl 0s: expected 1ms to",
+		"--work=p50=1s":      `--work "p50=1s": "p50=1s": expected at least two quantiles`,
+		"--pauses=6/h":       `--pauses "6/h": expected a rate and a length`,
+		"--rate=20":          `--rate "20": expected a rate like 6/h`,
+		"--price=-1":         "--price -1: expected 0 or more",
+		"--workers=1":        "--workers 1: expected 2 or more",
+		"--keys=0":           "--keys 0: expected 1 or more",
+		"--target=x":         `--target "x": expected a rate`,
+		"--precision=0.1%":   `--precision "0.1%": expected 1% to 50%`,
+		"--format=pdf":       `--format "pdf": expected terminal`,
+		"--plot=picture.png": `--plot "picture.png": expected a file name`,
+	} {
+		command(t, append(args, flag)...).expect(t, results.ExitUsage, says)
+	}
+}
+
+func TestPauses(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "pauses.txt")
+	command(t, "pauses", "--for", "1s", "-o", file).expect(t, results.ExitExpected, "pauses of 10ms or more in 1", "saved: "+file)
+	command(t, "pauses", "--for", "1ms").expect(t, results.ExitUsage, "--for 1ms: expected 1s or more")
+}
+
+func TestOddsAssumesTheBareMajoritiesOfHammer(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	numbersIn := func(pattern string, args string, more ...string) (all []float64) {
+		c := command(t, append(strings.Fields(args), more...)...)
+		c.expect(t, results.ExitExpected)
+		found := regexp.MustCompile(pattern).FindStringSubmatch(strings.Join(strings.Fields(c.out.String()), " "))
+		if found == nil {
+			t.Fatal(&c.out)
+		}
+		for _, text := range found[1:] {
+			n, _ := strconv.ParseFloat(text, 64) // the pattern has only digits
+			all = append(all, n)
+		}
+		return all
+	}
+	counts := numbersIn(`(\d+) of (\d+) holders`, "hammer --locks redlock --faults none --guard none --on sim --for 10m --format markdown --results", t.TempDir())
+	percent := numbersIn(`assumption: ([\d.]+) %`, "odds --lock redlock --restarts 2/year --ttl 8s --work 1s --rate 1/min")[0]
+	bare, expected := counts[0], counts[1]*percent/100
+	if math.Abs(bare-expected) > 3*math.Sqrt(expected) {
+		t.Errorf("hammer counts %g of %g holders, but odds assumes %g %%", bare, counts[1], percent)
+	}
+}

@@ -1,0 +1,199 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"lockchaos/internal/cli/exit"
+	"lockchaos/internal/cli/failure"
+	"lockchaos/internal/cli/replay"
+	"lockchaos/internal/cli/show"
+	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/sys/worker"
+)
+
+type replayFlags struct {
+	replay.Replay
+	far     remoteFlags
+	options []string
+	values  []string
+}
+
+const replayHelp = `replay repeats a saved run with the same scenario, seed and options. It also repeats a test case that chaos explore has saved, or a failure file. A failure file is a zip file with one run, which you can replay on another machine. To create one, use chaos report RUN -o FILE.zip. Replay the file of an adapter in a clone of its repository.
+
+To check a fix, name the fixed lock with --lock. If random faults made the failure, the saved lock must also run, as a control. A sender's own code then runs in a temporary export of its commit, and needs your consent.
+
+Exit codes without --lock:
+  0    The result is the same as the saved one.
+  1    The result is different.
+  2    The replay is inconclusive.
+
+Exit codes with --lock:
+  0    The bug is gone.
+  1    The bug is still there, or the same run shows a new bug.
+  2    The replay is inconclusive.`
+
+func replayCommand() *cobra.Command {
+	var r replayFlags
+	cmd := &cobra.Command{
+		Use:   "replay run-directory-or-file",
+		Short: "Repeat a saved run or a failure file, or check a fix with it",
+		Long:  replayHelp + seeManual("failure-files"),
+		Example: `  chaos replay failure.zip
+  chaos replay failure.zip --lock redisson@3.44.0
+  chaos replay failure.zip --lock "python3 my_fixed_lock.py"`,
+		Args: needsArgs("the directory of one run, or a failure file", 1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			r.Out = cmd.OutOrStdout()
+			if r.options != nil {
+				lock, err := chooseLock(r.Lock, r.options, "")
+				if err != nil {
+					return exit.Usage(err)
+				}
+				r.Lock = lock.Text
+			}
+			r.Source = args[0]
+			if runs, _ := results.Runs(r.Source); len(runs) == 1 { // the only run may be an unzipped failure file
+				r.Source = runs[0]
+			}
+			if failure.Is(r.Source) {
+				return r.failureFile(cmd.Context(), r.Source)
+			}
+			if r.values != nil {
+				return exit.Usage(errors.New("--value needs a failure file: a saved run has its values"))
+			}
+			return r.path(cmd.Context(), args[0])
+		},
+	}
+	cmd.Flags().StringVar(&r.Lock, "lock", "", "replay with this lock instead of the saved one: a built-in lock, a library as NAME@VERSION, or the command of your own lock")
+	cmd.Flags().StringArrayVar(&r.options, "option", nil, optionHelp)
+	cmd.Flags().StringArrayVar(&r.values, "value", nil, "a value of the adapter that the failure file lacks; repeat it for each value, in their order")
+	cmd.Flags().BoolVar(&r.Yes, "yes", false, yesHelp)
+	r.far.add(cmd.Flags())
+	return cmd
+}
+
+func (r *replayFlags) failureFile(ctx context.Context, file string) (err error) {
+	r.File, err = openFailure(file)
+	if err != nil {
+		return err
+	}
+	defer r.File.Close()
+	own, _ := scenario.ParseLock(r.Lock) // the replay reports a wrong lock
+	if err := r.File.Supply(r.values, own.Command); err != nil {
+		return exit.Usage(err)
+	}
+	err = r.path(ctx, r.File.Run)
+	if e, ok := errors.AsType[*exit.Error](err); ok && r.RanStranger && e.Code >= results.ExitUsage && ctx.Err() == nil {
+		e.Err = fmt.Errorf("%w\nIf a package or a file is missing, replay in your own copy of the project, with its packages installed. %s", e.Err, r.File.AskForCode())
+	}
+	return err
+}
+
+func (r *replayFlags) path(ctx context.Context, path string) error {
+	if strings.HasSuffix(path, ".schedule.json") {
+		run, err := replay.ScheduleFile(path)
+		if err != nil {
+			return exit.Usage(err)
+		}
+		return r.Schedule(ctx, run)
+	}
+	if run := replay.SavedSchedule(path); run != nil {
+		return r.Schedule(ctx, run)
+	}
+	saved, err := replay.Open(path)
+	if errors.Is(err, replay.ErrUnseen) {
+		return r.showOnly(path, err)
+	}
+	if err == nil {
+		r.NameLibrary(&saved.Manifest)
+	}
+	if err == nil && saved.Manifest.World == scenario.Remote && !r.far.given() {
+		fmt.Fprintln(r.Out, "The saved run had remote servers. It runs on real servers of this machine, unless you give --cluster or --node.")
+		saved.Manifest.World = scenario.Local
+	}
+	if err == nil && r.Lock != "" {
+		world := saved.Manifest.World
+		err = saved.ReplaceLock(r.Lock)
+		if saved.Manifest.World != world {
+			fmt.Fprintf(r.Out, "%s does not run on %s, so it runs on real servers of this machine.\n", r.Lock, world)
+		}
+	}
+	if err == nil {
+		err = r.far.check(saved.Manifest.World)
+	}
+	if err != nil {
+		return exit.Usage(err)
+	}
+	if saved.Manifest.World == scenario.Simulation {
+		return r.simulated(ctx, saved)
+	}
+	return r.onServers(ctx, saved)
+}
+
+// showOnly prints the saved result of a run that nobody can repeat.
+func (r *replayFlags) showOnly(path string, why error) error {
+	d, err := show.Digest([]string{path})
+	if err != nil {
+		return exit.Usage(err)
+	}
+	return exit.With(results.ExitInconclusive, errors.Join(why, show.Causes(r.Out, d, "")))
+}
+
+func (r *replayFlags) simulated(ctx context.Context, saved *replay.Saved) error {
+	if !worker.Inside() { // this process stays, to remove the folder of a failure file
+		args := []string{"replay"}
+		if r.Lock != "" {
+			args = append(args, "--lock", r.Lock)
+		}
+		return supervise(ctx, append(args, "--", saved.Dir), os.Stdout)
+	}
+	simulate(ctx, func(bubble func(func())) int {
+		return exit.Finish(r.Again(saved, func(run runner.Run, w io.Writer) error {
+			return run.DoIn(bubble, runner.Simulated, w)
+		}))
+	})
+	return nil
+}
+
+func (r *replayFlags) onServers(ctx context.Context, saved *replay.Saved) error {
+	machine, err := local.Open(ctx)
+	if err != nil {
+		return exit.Harness(err)
+	}
+	defer machine.Close()
+	var world runner.World = runner.WorldOf(machine.Up)
+	end := func() error { return nil }
+	if saved.Manifest.World == scenario.Remote {
+		fleet, err := r.far.open(ctx, machine)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(fleet.CheckNodes(specOf(saved.Scenario)), fleet.CheckFaults(saved.Scenario, specOf(saved.Scenario))); err != nil {
+			return exit.Usage(errors.Join(err, fleet.Close()))
+		}
+		world, end = remoteWorld{fleet}, fleet.Close
+	}
+	saved.Dir, err = filepath.Abs(saved.Dir) // the host may run in another folder
+	if err == nil {
+		err = r.Prepare(ctx, saved.Scenario.Lock.Command, saved.Manifest.HostFolder(saved.Dir))
+	}
+	if err != nil {
+		return exit.JoinShutdown(exit.Usage(cmp.Or(context.Cause(ctx), err)), end())
+	}
+	r.PrepareControl = func() error {
+		return r.PrepareAsControl(ctx, failure.Command(&saved.Manifest), saved.Manifest.HostFolder(saved.Dir))
+	}
+	return exit.JoinShutdown(r.Again(saved, func(run runner.Run, w io.Writer) error { return run.Do(ctx, world, w) }), end())
+}

@@ -1,0 +1,100 @@
+package replay
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"lockchaos/checker"
+	"lockchaos/internal/cli/exit"
+	"lockchaos/internal/cli/failure"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/program"
+)
+
+func (r *Replay) stillThere(bug string) error {
+	fmt.Fprintf(r.Out, "The failure is STILL THERE on %s: %s\n", r.Lock, bug)
+	return exit.Quietly(results.ExitUnexpected)
+}
+
+func (r *Replay) replaced(bug, other string) error {
+	fmt.Fprintf(r.Out, "ANOTHER BUG on %s: we did not see %s, but the same faults now show %s\n", r.Lock, bug, other)
+	return exit.Quietly(results.ExitUnexpected)
+}
+
+// isNew reports whether a finding is a bug of the library that the saved verdict lacks. That may be nil.
+func isNew(f *checker.Finding, saved *checker.Verdict) bool {
+	return f != nil && f.LibraryFault() && (saved == nil || !repeats(saved, f))
+}
+
+func (r *Replay) gone(bug, tried string) error {
+	_, err := fmt.Fprintf(r.Out, "The bug is gone on %s. We ran %s, and did not see the bug %s.\n", r.Lock, tried, bug)
+	return err
+}
+
+// NameLibrary prints the library of the saved run, or the versions in its Go adapter. If --lock has no kind, it gets the saved one.
+func (r *Replay) NameLibrary(m *results.Manifest) {
+	if m.Adapter != nil {
+		fmt.Fprintf(r.Out, "The saved run had %s.\n", strings.Join(m.Adapter, ", "))
+	}
+	command := failure.Command(m)
+	library, _ := libraries.OfCommand(command)
+	if library == nil {
+		return
+	}
+	fmt.Fprintf(r.Out, "The saved run had %s.\n", library)
+	if lock, err := scenario.Choose(r.Lock, nil, ""); err == nil {
+		r.Lock = lock.PreferKind(command[len(command)-1]).Text
+	}
+}
+
+// ReplaceLock gives the saved scenario another lock on the same nodes.
+func (s *Saved) ReplaceLock(text string) error {
+	next, err := withLock(s.original, text)
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(next.Guards, s.Manifest.Guard) {
+		return fmt.Errorf("the saved run has the guard %s, which needs fencing tokens. Write a scenario with your lock", s.Manifest.Guard)
+	}
+	if !next.RunsOn(s.Manifest.World) {
+		s.Manifest.World = scenario.Local
+	}
+	s.Scenario = next
+	return nil
+}
+
+func isLock(name string) bool {
+	_, err := scenario.Choose(name, nil, "")
+	return err == nil
+}
+
+func withLock(s *scenario.Scenario, text string) (*scenario.Scenario, error) {
+	old := s.Lock
+	l, err := scenario.Choose(text, nil, "")
+	if name, _, hasSettings := strings.Cut(text, ":"); err != nil && hasSettings && isLock(name) {
+		return nil, fmt.Errorf("--lock %s: these settings change the faults, too. Compare both with %s versus --locks %s,%[1]s", text, program.Name(), old.System)
+	}
+	if err != nil {
+		return nil, err
+	}
+	l = l.PreferNodes(string(old.Layout))
+	next := *s
+	switch {
+	case l.System != old.System:
+		return s.WithLock(l.Text)
+	case l.System != locks.External:
+	case l.Layout != cmp.Or(old.Layout, "1"):
+		return nil, fmt.Errorf("%s does not run on the nodes of the saved run (%s)", l.Text, cmp.Or(old.Layout, "1"))
+	default:
+		next.Lock.Command, next.Lock.Key, next.Lock.Settings = l.Command, cmp.Or(l.Key, old.Key), map[string]any{}
+		maps.Copy(next.Lock.Settings, old.Settings)
+		maps.Copy(next.Lock.Settings, l.Settings)
+	}
+	return &next, nil
+}

@@ -1,0 +1,123 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"lockchaos/internal/cli/exit"
+	"lockchaos/internal/cli/failure"
+	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/serve"
+	"lockchaos/internal/cli/show"
+	"lockchaos/internal/text/nearest"
+	"lockchaos/internal/text/redact"
+)
+
+// formatOf returns the value of --format, or the format that the file name implies.
+func formatOf(cmd *cobra.Command, format, file string) (string, error) {
+	ending := filepath.Ext(file)
+	if cmd.Flags().Changed("format") || ending == "" {
+		return format, nil
+	}
+	var endings []string
+	for _, r := range show.Renderings() {
+		if filepath.Ext(r.File) == ending {
+			return r.Format, nil
+		}
+		endings = append(endings, filepath.Ext(r.File))
+	}
+	slices.Sort(endings)
+	return "", exit.Usage(fmt.Errorf("-o %s: unknown file extension: use one of %s, or pass --format", file, strings.Join(slices.Compact(endings), ", ")))
+}
+
+const reportHelp = `report shows saved results again, in the format that you choose. Name the directory of a result or of one run, or a failure file. The word "latest" stands for the newest result in results/runs.
+
+With -o FILE.zip, report saves one run as a failure file. A colleague can read that file with chaos report, and repeat the run with chaos replay. The file names your commit, and has none of your files unless you name them with --include.`
+
+func reportCommand() *cobra.Command {
+	var format, file, incident string
+	var extras failure.Extras
+	var verbose bool
+	names := show.Formats()
+	cmd := &cobra.Command{
+		Use:   "report directory-or-file ...",
+		Short: "Show saved results as HTML, Markdown, JUnit, JSON or text",
+		Long:  reportHelp + seeManual("results"),
+		Example: `  chaos report latest
+  chaos report latest -o report.html
+  chaos report results/runs --trend -o trend.html
+  chaos report results/runs/ID/single.hammer/none/t1 -o failure.zip`,
+		Args: needsArgs("a directory with results, or latest", 0),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if extras.Values {
+				redact.ShowValues()
+			}
+			if trend, _ := cmd.Flags().GetBool("trend"); trend {
+				return writeTrend(cmd, args, file)
+			}
+			if filepath.Ext(file) == failure.Extension && len(args) == 1 && !cmd.Flags().Changed("format") {
+				return saveFailure(cmd.OutOrStdout(), args[0], file, incident, extras)
+			}
+			if extras.Include != nil {
+				return exit.Usage(errors.New("--include needs one run, and -o FILE" + failure.Extension))
+			}
+			if incident != "" {
+				return exit.Usage(errors.New("--incident needs one run of chaos hammer, and -o FILE" + failure.Extension))
+			}
+			args, end, err := openFailures(args)
+			if err != nil {
+				return err
+			}
+			defer end()
+			format, err := formatOf(cmd, format, file)
+			if err != nil {
+				return err
+			}
+			if !slices.Contains(names, format) {
+				return exit.Usage(fmt.Errorf("--format %q%s", format, nearest.Instead(format, names)))
+			}
+			r, err := kinds.Gather(args...)
+			if err != nil {
+				return exit.Usage(err)
+			}
+			form := show.RenderingOf(format)
+			if verbose && format == "terminal" {
+				form.Write, form.Verbose = show.Causes, true
+			}
+			return show.Result(cmd.OutOrStdout(), r, form, file)
+		},
+	}
+	cmd.Flags().StringVar(&format, "format", "terminal", "the format of the output: "+strings.Join(names, ", ")+"; without this flag, the extension of the file in --output decides")
+	cmd.Flags().StringVarP(&file, "output", "o", "", "the file to write to; a name that ends in .zip saves a failure file (default: standard output)")
+	cmd.Flags().StringArrayVar(&extras.Include, "include", nil, "with -o FILE.zip: pack this file or folder of your adapter, but never a hidden file or a private key; may be repeated")
+	cmd.Flags().BoolVar(&extras.Values, "show-values", false, "keep the values of your adapter's flags and variables in the page or the failure file")
+	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a run of hammer: save only the failure under this fault, such as partition (default: one zip file for each kind of failure)")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of explore, show every cause with all its commands; for a result of hammer or versus, show all tables and notes")
+	cmd.Flags().Bool("trend", false, "write an HTML page that shows how the results in a directory have changed over time")
+	return cmd
+}
+
+// writeTrend writes the trend of the suites in a results directory.
+func writeTrend(cmd *cobra.Command, args []string, file string) error {
+	if len(args) != 1 || cmd.Flags().Changed("format") {
+		return exit.Usage(errors.New("--trend needs one results directory, such as results/runs, and no --format"))
+	}
+	if _, err := os.Stat(args[0]); err != nil {
+		return exit.Usage(err)
+	}
+	if err := refuseFailureFiles(args[0]); err != nil {
+		return err
+	}
+	base := args[0]
+	if file != "" {
+		base = filepath.Dir(file)
+	}
+	return show.Save(cmd.OutOrStdout(), file, func(w io.Writer) error { return serve.TrendFrom(w, args[0], base) })
+}

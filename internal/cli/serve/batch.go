@@ -1,0 +1,247 @@
+package serve
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/lazy"
+)
+
+// batch is the result of one call, as the list shows it.
+type batch struct {
+	series
+	Result *results.Result
+	Name   string
+	When   time.Time
+	Shard  string // such as "1/3"; "" if the batch has all runs
+	Doubts int    // number of reasons not to trust the results
+	Runs   []run
+	Sweep  *sweep // set for a sweep, which has no runs
+	// Problem says why the runs cannot be shown. It is "" if they can.
+	Problem string
+	// changes compares the batch with the one in against. The mutex of the server guards both.
+	changes map[string]change
+	against *batch
+}
+
+// run is one line of the list.
+type run struct {
+	results.Key
+	System     string
+	Mark       string // safe, violated, inconclusive, error
+	Unexpected bool
+	Replaced   bool // the run was repeated, and counts only if its result was unexpected
+	Faults     []string
+	Link       string // "" if the run has no page
+}
+
+// cached is a batch with the times and sizes of its files when it was read.
+type cached struct {
+	files string
+	batch *batch
+}
+
+// maxSummary is the maximum size of a summary, in bytes.
+const maxSummary = 64 << 20
+
+// names returns the names of the batches, the newest first.
+func (s *server) names(root *os.Root) ([]string, error) {
+	entries, err := fs.ReadDir(root.FS(), ".")
+	if err != nil {
+		return nil, err
+	}
+	var names []string
+	for _, e := range entries {
+		if e.IsDir() && part.MatchString(e.Name()) { // do not follow links
+			names = append(names, e.Name())
+		}
+	}
+	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(b, a) })
+	s.forget(names)
+	return names, nil
+}
+
+// forget removes deleted batches from the cache. names must be sorted in descending order.
+func (s *server) forget(names []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for name := range s.cache {
+		if _, ok := slices.BinarySearchFunc(names, name, func(a, b string) int { return cmp.Compare(b, a) }); !ok {
+			delete(s.cache, name)
+		}
+	}
+}
+
+// load reads a batch, or returns it from the cache if its files have not changed.
+func (s *server) load(root *os.Root, name string) *batch {
+	files := ""
+	for _, file := range []string{results.ResultFile, results.SummaryFile, results.SweepFile} {
+		if info, err := root.Lstat(path.Join(name, file)); err == nil {
+			files += fmt.Sprintln(file, info.ModTime(), info.Size())
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if c, ok := s.cache[name]; ok && c.files == files {
+		return c.batch
+	}
+	r := s.resultIn(root, name)
+	b := runsOf(root, name, r)
+	b.series, b.Result, b.Shard = series{r.Kind, r.Subject, r.World, r.Lock}, r, shardWords(r.Shard)
+	b.Name, b.When = name, r.Started.Local()
+	if r.Started.IsZero() {
+		b.When = startTime(name, root)
+	}
+	if kinds.Ended(r) {
+		s.cache[name] = cached{files, b}
+	}
+	return b
+}
+
+// runsOf reads the runs of the scenarios of a result, or its sweep.
+func runsOf(root *os.Root, dir string, r *results.Result) *batch {
+	if i := slices.IndexFunc(r.Parts, func(p *results.Result) bool { return p.Kind == results.KindRun }); i >= 0 {
+		b := runsOf(root, path.Join(dir, r.Parts[i].Folder()), r.Parts[i])
+		b.Problem = "" // the part says it
+		return b
+	}
+	file := path.Join(dir, results.SummaryFile)
+	switch {
+	case r.Kind == results.KindSweep:
+		file = path.Join(dir, results.SweepFile)
+	case r.Parts != nil, r.Kind != results.KindRun && r.Kind != "":
+		return &batch{}
+	}
+	_, err := lstatAll(root, dir)
+	var info fs.FileInfo
+	if err == nil {
+		info, err = root.Lstat(file)
+	}
+	if isMissing(err) {
+		return &batch{Problem: "still running, or interrupted: it has no summary"}
+	}
+	var b *batch
+	if err == nil {
+		b, err = read(root, file, info)
+	}
+	if err != nil {
+		return &batch{Problem: unreadable(err)}
+	}
+	for i := range b.Runs {
+		b.Runs[i].Link = link(dir, b.Runs[i].Path())
+	}
+	return b
+}
+
+// unreadable describes an error for a summary, without paths on this machine.
+func unreadable(err error) string {
+	var p *fs.PathError
+	if errors.As(err, &p) {
+		err = p.Err
+	}
+	return "its summary cannot be read: " + err.Error()
+}
+
+// summary has the fields of a summary file that the list needs.
+type summary struct {
+	Version int      `json:"version"`
+	Doubts  []string `json:"doubts"`
+	Runs    []struct {
+		results.Key
+		System     string `json:"system"`
+		AsExpected bool   `json:"as_expected"`
+		Replaced   bool   `json:"replaced"`
+		Error      string `json:"error"`
+		Verdict    *struct {
+			Outcome checker.Outcome `json:"outcome"`
+			Faults  []struct {
+				Name string `json:"name"`
+			} `json:"faults"`
+		} `json:"verdict"`
+	} `json:"runs"`
+}
+
+var outcomes = []string{string(checker.Safe), string(checker.Violated), string(checker.Inconclusive)}
+
+func read(root *os.Root, file string, info fs.FileInfo) (*batch, error) {
+	if !info.Mode().IsRegular() || info.Size() > maxSummary {
+		return nil, fmt.Errorf("it is not a regular file, or it is larger than %d MiB", maxSummary>>20)
+	}
+	f, err := root.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	b, err := input.Limit(maxSummary).Read(f)
+	if err != nil {
+		return nil, err
+	}
+	if path.Base(file) == results.SweepFile {
+		return readSweep(b)
+	}
+	var sum summary
+	if err := input.JSON(b, &sum); err != nil {
+		return nil, err
+	}
+	if sum.Version < 1 || sum.Version > results.SummaryVersion {
+		return nil, fmt.Errorf("summary version %d, this program reads up to %d", sum.Version, results.SummaryVersion)
+	}
+	x := &batch{Doubts: len(sum.Doubts)}
+	for _, r := range sum.Runs {
+		y := run{Key: r.Key, System: r.System, Mark: "error", Unexpected: !r.AsExpected, Replaced: r.Replaced}
+		if v := r.Verdict; v != nil {
+			if o := string(v.Outcome); r.Error == "" && slices.Contains(outcomes, o) {
+				y.Mark = o
+			}
+			for _, f := range v.Faults {
+				if !slices.Contains(y.Faults, f.Name) {
+					y.Faults = append(y.Faults, f.Name)
+				}
+			}
+		}
+		x.Runs = append(x.Runs, y)
+	}
+	return x, nil
+}
+
+// stamp is the format of the time at the start of a batch's name.
+const stamp = "20060102-150405"
+
+// startTime returns the start time of a batch from its name, or else from its directory.
+func startTime(name string, root *os.Root) time.Time {
+	if t, err := time.ParseInLocation(stamp, name[:min(len(name), len(stamp))], time.Local); err == nil {
+		return t
+	}
+	if info, err := root.Lstat(name); err == nil {
+		return info.ModTime()
+	}
+	return time.Time{}
+}
+
+// part matches a valid part of a path. It allows neither hidden files nor "..".
+var part = lazy.Compile(`^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,254}$`)
+
+// isValidPath reports whether a path stays below its directory and has only valid parts.
+func isValidPath(p string) bool {
+	parts := strings.Split(p, "/")
+	return len(parts) <= 8 && !slices.ContainsFunc(parts, func(s string) bool { return !part.MatchString(s) })
+}
+
+// link returns the link to a run, or "" if its name is not valid.
+func link(batch, p string) string {
+	if p = path.Join(batch, p); !isValidPath(p) || !strings.HasPrefix(p, batch+"/") {
+		return ""
+	}
+	return "/runs/" + p + "/"
+}

@@ -1,0 +1,220 @@
+package serve_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/serve"
+	"lockchaos/internal/cluster/sim/vtime"
+	"lockchaos/internal/commands/hammer"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/testkit/testtier"
+)
+
+// saveHammer simulates a hammer into a folder, as if it had begun at a commit.
+func saveHammer(t *testing.T, dir, commit string, o hammer.Options) {
+	t.Helper()
+	o.World, o.Command = scenario.Simulation, "chaos hammer"
+	o.Bubble = func(run func()) { vtime.Bubble(t, run) }
+	c, err := hammer.Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	batch, _ := c.Batch()
+	batch.World, batch.Jobs, batch.Dir, batch.Around = runner.Simulated, 1, dir, o.Bubble
+	batch.Machine = results.ThisMachine("simulated")
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if done, err := c.Run(t.Context(), batch, io.Discard, 0); !done || err != nil {
+		t.Fatal(done, err)
+	}
+	r := c.Describe()
+	r.Dir, r.Commit = dir, commit
+	if _, err := kinds.End(r, r.ExitCode, ""); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestTheTrendShowsEachLockOverTheNights(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	root, o := t.TempDir(), hammer.Defaults()
+	o.Locks, o.Faults, o.Guards = []string{"single"}, []string{"holder-crash"}, []string{"none"}
+	saveHammer(t, filepath.Join(root, "night1"), "1111111aaabbb", o)
+	o.TTL = 3 * time.Second
+	saveHammer(t, filepath.Join(root, "night2"), "<i>2222222", o)
+	o.Faults, o.TTL, o.For = []string{"random"}, 0, 3*time.Minute
+	saveHammer(t, filepath.Join(root, "night3"), "", o)
+	var page strings.Builder
+	if err := serve.TrendFrom(&page, root, filepath.Dir(root)); err != nil {
+		t.Fatal(err)
+	}
+	rest := page.String()
+	for _, words := range []string{`href="./` + filepath.Base(root) + "/night1/hammer.html", "/night2/hammer.html", "The lock single", "commit 1111111aaa,", "commit &lt;i&gt;2222222", "the holder dies", "back in 1.", "back in 3.", "two holders: a server lost the lock", "Faults that took effect"} {
+		var found bool
+		if _, rest, found = strings.Cut(rest, words); !found {
+			t.Fatalf("the trend lacks %q at its place:\n%s", words, page.String())
+		}
+	}
+}
+
+func TestAHammerWithAnotherLockStaysInItsTrend(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	root, o := t.TempDir(), hammer.Defaults()
+	o.Faults, o.Guards, o.Work, o.For = []string{"pause"}, []string{"none"}, "200ms", 4*time.Second
+	for i, lock := range []string{"single", "single", "single-bare-del"} {
+		o.Locks = []string{lock}
+		saveHammer(t, filepath.Join(root, fmt.Sprint("night", i)), "", o)
+	}
+	found := func(path, pattern string) (all []string) {
+		w := httptest.NewRecorder()
+		serve.New(serve.Options{Root: root}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil))
+		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(w.Body.String(), -1) {
+			all = append(all, match[1])
+		}
+		return all
+	}
+	for _, path := range []string{"/trend", "/trend?kind=hammer&suite=single&world=sim"} {
+		if marks := found(path, `<a class="(passed|known|failed|incomplete)"`); fmt.Sprint(marks) != "[passed passed failed]" {
+			t.Errorf("%s has the nights %s", path, marks)
+		}
+	}
+	for filter, want := range map[string]string{
+		"lock=single": "[1 0]", "lock=single-bare-del": "[2]", "lock=redlock": "[]", "fault=pause": "[2 1 0]", "fault=crash": "[]",
+		"outcome=violated": "[2 1 0]", "outcome=safe": "[]", "fault=pause&outcome=unexpected": "[2]", "suite=single": "[1 0]",
+	} {
+		if nights := found("/?"+filter, `<h2><a href="/runs/night(\d)`); fmt.Sprint(nights) != want {
+			t.Errorf("%s finds the nights %s, expected %s", filter, nights, want)
+		}
+	}
+	if choices := found("/", `<option value="(single[^"]*|pause)"`); !slices.Contains(choices, "single-bare-del") || !slices.Contains(choices, "pause") {
+		t.Errorf("the filters offer %s", choices)
+	}
+}
+
+// deadLinks clicks each link, and returns those that leave the page, or whose target is not on the screen afterwards.
+const deadLinks = `Array.from(document.links).filter((a) => {
+	const href = a.getAttribute("href");
+	if (!href.startsWith("#")) return true;
+	a.click();
+	const box = document.querySelector(":target")?.getBoundingClientRect();
+	return !box || box.height === 0 || box.top < -1 || box.top > innerHeight;
+}).map((a) => a.getAttribute("href"))`
+
+// collisions returns the visible texts of the pictures that overlap another one, leave their picture, or are tiny.
+const collisions = `Array.from(document.querySelectorAll("svg, .year")).filter((p) => p.checkVisibility()).flatMap((picture) => {
+	const frame = picture.getBoundingClientRect();
+	const labels = Array.from(picture.querySelectorAll("text, b, small")).filter((e) => e.textContent).map((e) => [e.textContent, e.getBoundingClientRect()]);
+	const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 0.5 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
+	return labels.filter(([, box], i) => box.left < frame.left - 1 || box.right > frame.right + 1 || box.top < frame.top - 1 || box.height < 10 ||
+		labels.slice(0, i).some(([, other]) => overlap(box, other))).map(([words]) => words);
+})`
+
+// scrolling counts the elements that scroll sideways, with the page itself.
+const scrolling = `Array.from(document.querySelectorAll("html, .scroll, pre")).filter((e) => e.scrollWidth > e.clientWidth + 1).length`
+
+// mailedPage simulates a hammer, and returns the address of a copy of its page that has no other file beside it.
+func mailedPage(t *testing.T, o hammer.Options) string {
+	t.Helper()
+	dir := t.TempDir()
+	saveHammer(t, dir, "", o)
+	mailed := filepath.Join(t.TempDir(), "mailed.html")
+	if err := os.Rename(filepath.Join(dir, hammer.Page), mailed); err != nil {
+		t.Fatal(err)
+	}
+	return "file://" + mailed
+}
+
+func (x *tab) expect(t *testing.T, where string, answers map[string]string) {
+	t.Helper()
+	for js, want := range answers {
+		if got := x.eval(t, js); got != want {
+			t.Errorf("%s, %s gives %q, expected %q", where, js, got, want)
+		}
+	}
+}
+
+// checkLayout opens all that is folded, on a screen and on a phone.
+func (x *tab) checkLayout(t *testing.T, page string) {
+	t.Helper()
+	for _, width := range []int64{1280, 390} {
+		where := fmt.Sprint("at ", width, " px")
+		x.do(t, chromedp.EmulateViewport(width, 800), chromedp.Navigate("about:blank"), chromedp.Navigate(page))
+		x.expect(t, where, map[string]string{deadLinks: ""})
+		x.eval(t, `document.querySelectorAll("details").forEach((d) => d.open = true)`)
+		x.expect(t, where, map[string]string{
+			collisions: "",
+			scrolling:  "0",
+			`Array.from(document.querySelectorAll("svg")).filter((e) => e.checkVisibility()).length > 5`:                                    "true",
+			`Array.from(document.querySelectorAll("td, svg")).some((e) => e.getBoundingClientRect().right > innerWidth)`:                    "false",
+			`Array.from(document.querySelectorAll(".breaks td")).some((c) => !c.querySelector("a") && !/^(n.a|\d{2,})$/.test(c.innerText))`: "false",
+		})
+	}
+}
+
+var quickYear = []string{"crashes=0/year", "hangs=0/year", "cuts=0/year", "splits=0/year", "jumps=0/year", "upgrades=0/year"}
+
+func TestThePageOfAHammerFitsEachScreen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	one, six, random := hammer.Defaults(), hammer.Defaults(), hammer.Defaults()
+	one.Locks = []string{"sentinel"}
+	six.Locks, six.Guards = []string{"single", "single:hardened", "single-bare-del", "sentinel", "redsync-single", "redlock:hardened"}, []string{"none"}
+	six.Assume = quickYear
+	random.Locks, random.Faults, random.For = []string{"sentinel"}, []string{"random"}, 2*time.Minute
+	for name, o := range map[string]hammer.Options{"one lock": one, "six locks": six, "random faults": random} {
+		t.Run(name, func(t *testing.T) {
+			page, x := mailedPage(t, o), newTab(t)
+			x.checkLayout(t, page)
+			x.checkRequests(t, "")
+		})
+	}
+}
+
+func TestTheTableOfManyLocksFitsTheFirstScreen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	o := hammer.Defaults()
+	o.Locks, o.Workers = []string{"single", "single:hardened", "sentinel", "sentinel:hardened", "redlock:hardened"}, 2
+	o.Assume = quickYear
+	page, x := mailedPage(t, o), newTab(t)
+	x.do(t, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(page))
+	x.expect(t, "on the first screen", map[string]string{`document.querySelector(".breaks table").getBoundingClientRect().bottom <= innerHeight`: "true"})
+	x.do(t, chromedp.EmulateViewport(390, 800))
+	x.expect(t, "on a phone", map[string]string{`getComputedStyle(document.querySelector(".breaks td[data-name]"), "::before").content`: `"one Redis"`})
+}
+
+func TestTheFirstScreenOfAHammerHasTheAnswer(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	page, x := mailedPage(t, hammer.Defaults()), newTab(t)
+	x.do(t, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(page))
+	x.expect(t, "on the first screen", map[string]string{
+		`document.querySelector("h1").innerText`:                                                                                  "Take one Redis, and guard the data with a version number",
+		`document.querySelector(".opening").getBoundingClientRect().bottom <= innerHeight`:                                        "true",
+		`/budget: 53 min\s+one Redis\s+1 machine\s+\d+ min\s+✓ take this/.test(document.querySelector(".year").innerText)`:        "true",
+		`Array.from(document.querySelectorAll(".opening .for-screen .band-name"), (e) => e.textContent.replace(/\d/, "")).sort()`: "lease of w ends,pause,two holders,wrong write",
+	})
+	pages := func() int {
+		return len(regexp.MustCompile(`/Type /Page\b`).FindAll(ask(t, x, chromedp.PrintToPDF(chromedp.PDFPreferCSSPageSize())), -1))
+	}
+	if n := pages(); n < 1 || n > 4 {
+		t.Errorf("the page prints on %d pages", n)
+	}
+	x.eval(t, `document.querySelectorAll(".opening ~ *").forEach((e) => e.remove())`)
+	if n := pages(); n != 1 {
+		t.Errorf("the first screen prints on %d pages", n)
+	}
+	x.checkLayout(t, page)
+}

@@ -1,0 +1,49 @@
+package show
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"lockchaos/internal/commands/explore"
+	"lockchaos/internal/engine/libraries/bugs"
+	"lockchaos/internal/report"
+)
+
+// KnownBugs prints what our list has for the library of a host. It prints nothing for any other host.
+func KnownBugs(w io.Writer, command []string, nodes int) {
+	all := bugs.OfHost(command, nodes, bugs.Inferred)
+	if len(all) == 0 {
+		return
+	}
+	fmt.Fprintf(w, "Known bugs of %s (the search has not started yet):\n", strings.Replace(command[2], "@", " ", 1))
+	for _, b := range all {
+		line := b.Name() + ": " + strings.TrimSuffix(b.Summary, ".")
+		if b.Condition != "" {
+			line += ", only if " + b.Condition
+		}
+		if b.IsLimit() {
+			line += " (a documented limit)"
+		}
+		fmt.Fprintf(w, "  %s.\n", line)
+	}
+	fmt.Fprintln(w)
+}
+
+// ConfirmedBug prints the one bug of a search that goes on.
+func ConfirmedBug(w io.Writer, found *explore.Result) error {
+	dir, err := os.MkdirTemp("", "lockchaos-bug-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	if _, err := found.SaveIn(dir, ReplayCommandOf); err != nil {
+		return err
+	}
+	d, err := Digest([]string{dir})
+	if err != nil {
+		return err
+	}
+	return report.Confirmed(w, d, Columns(w))
+}

@@ -1,0 +1,138 @@
+package cli
+
+import (
+	"bytes"
+	"testing"
+
+	"lockchaos/internal/commands/hammer"
+	"lockchaos/internal/commands/versus"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/testkit/testtier"
+)
+
+// withHammers also finds the archives that have only hammers.
+var withHammers = []string{"*.tar.gz", "hammers/*.tar.gz"}
+
+// savedHammer is a hammer that writes itself back as JSON.
+type savedHammer struct{ hammer.Call }
+
+func (h *savedHammer) MarshalJSON() ([]byte, error) {
+	var text bytes.Buffer
+	err := h.Write(&text, "json", "", 0)
+	return text.Bytes(), err
+}
+
+func TestReleasedHammersOpen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withHammers, beforeHammers, func(r released) {
+		opensAs[savedHammer](r, "hammer*/*/"+hammer.File)
+		opensAs[savedHammer](r, "hammer-nights/*/*/"+hammer.File)
+		opensAs[results.Result](r, "hammer-nights/*/*/"+results.ResultFile)
+		for _, folder := range []string{"hammer", "hammer-local", "hammer-nights"} {
+			r.printsEachFormat(folder)
+		}
+		if text := r.chaos(0, "Redlock", "report", "hammer/latest"); bytes.Contains(text, []byte("WithFailFast")) {
+			r.Errorf("the report repeats advice that loses updates:\n%s", text)
+		}
+		r.chaos(0, "<svg", "report", "hammer-local/latest", "--format", "html")
+		r.chaos(0, "", append([]string{"check"}, r.glob("hammer*/*/*.hammer/*/t1")...)...)
+	})
+}
+
+func TestReleasedFailoversOpen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withHammers, beforeFailovers, func(r released) {
+		r.printsEachFormat("hammer-managed")
+		r.printsEachFormat("hammer-staging")
+		r.chaos(0, "two primaries", "report", "hammer-managed/latest")
+	})
+}
+
+func TestReleasedHammersReplay(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withHammers, beforeHammers, func(r released) {
+		saved := append(r.glob("hammer/*/*/*/t1"), r.glob("hammer-nights/*/hammer.*/*/*/t1")...)
+		for _, path := range append(saved, "failures/hammer.zip") {
+			r.chaos(0, "the history is identical", "replay", path)
+		}
+	})
+}
+
+func TestReleasedHammersCompareWithToday(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withHammers, beforeHammers, func(r released) {
+		for folder, call := range map[string][]string{
+			"hammer":        {"hammer", "--workers", "2", "--work", "200ms"},
+			"hammer-nights": {"run", "hammer-night.yaml"},
+		} {
+			r.chaos(0, "", append(call, "--on", "sim", "--results", "today")...)
+			r.chaos(0, "", "compare", folder+"/latest", "today/latest", "--fail-on", "new")
+		}
+	})
+}
+
+// 02f24b42 counted a stretched hold as work, so it saved a shorter outage than today for the same failover. Its new
+// worker forgot its stream, and the replay must do so too.
+func TestACorrectedHammerRaisesNoAlarm(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, []string{"hammers/02f24b42.tar.gz"}, nil, func(r released) {
+		r.chaos(0, "back in 3", "hammer", "--on", "sim", "--locks", "sentinel:stock", "--faults", "crash", "--ttl", "20s",
+			"--workers", "2", "--work", "200ms", "--rest", "1s", "--results", "today")
+		r.chaos(0, "", "compare", "hammer-lease/latest", "today/latest", "--fail-on", "new")
+		r.chaos(0, "the history is identical", "replay", r.glob("hammer-sessions/*/*/*/t1")[0])
+	})
+}
+
+// The hardened Redlock of bbae69f9 has the option clean_up, and its Sentinels follow the first model of the simulation.
+func TestReleasedRandomAndHardenedHammersReplay(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, []string{"hammers/bbae69f9.tar.gz"}, nil, func(r released) {
+		r.printsEachFormat("hammer-random")
+		r.printsEachFormat("hammer-hardened")
+		for _, pattern := range []string{"hammer-random/*/*/*/t*", "hammer-hardened/*/*/*/t*", "failures/s*.zip"} {
+			for _, path := range r.glob(pattern) {
+				r.chaos(0, "the history is identical", "replay", path)
+			}
+		}
+		r.chaos(0, "", "hammer", "--on", "sim", "--faults", "random", "--guard", "none", "--for", "3m", "--work", "200ms", "--workers", "3",
+			"--locks", "single,sentinel,redlock,sentinel:hardened,redlock:hardened", "--results", "today")
+		r.chaos(0, "", "compare", "hammer-random/latest", "today/latest", "--fail-on", "new")
+	})
+}
+
+var withTheYear = []string{"hammers/622013f7.tar.gz"}
+
+func TestTheReleasedYearAndShardsOpen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withTheYear, nil, func(r released) {
+		r.chaos(0, "What does a year cost?", "report", "hammer/latest")
+		r.chaos(0, "merged from 2 of 2 shards", "merge", "hammer-shards")
+		opensAs[savedHammer](r, "year-nights/*/*/"+hammer.File)
+		opensAs[versus.Comparison](r, "year-nights/*/*/versus.json")
+		opensAs[versus.Comparison](r, "versus/*/versus.json")
+		for _, folder := range []string{"year-nights", "versus", "model-1"} {
+			r.printsEachFormat(folder)
+		}
+		if text := r.chaos(0, "", "report", "versus/latest"); bytes.Contains(text, []byte("missed some failures")) {
+			r.Errorf("the report doubts a table that searched as widely as today:\n%s", text)
+		}
+	})
+}
+
+func TestAnUpgradeTurnsNoNightRed(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, withTheYear, nil, func(r released) {
+		for folder, file := range map[string]string{"year-nights": "year-night.yaml", "model-1": "model-1.yaml"} {
+			r.chaos(0, "", "run", file, "--on", "sim", "--results", "today")
+			r.chaos(0, "", "compare", folder+"/latest", "today/latest", "--fail-on", "new")
+		}
+	})
+}
+
+func TestAReleasedFailureFileWithCodeReplays(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	testtier.Needs(t, testtier.Redis, testtier.Python)
+	eachArchive(t, withTheYear, nil, func(r released) {
+		r.chaos(0, "the bug release-ignores-owner", "replay", "failures/code.zip", "--yes")
+	})
+}

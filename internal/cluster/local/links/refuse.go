@@ -1,0 +1,54 @@
+package links
+
+import (
+	"fmt"
+	"net"
+	"syscall"
+
+	"lockchaos/internal/cluster/local/process"
+)
+
+// Refuse makes the kernel refuse new connections to the link, or ends this. Open connections stay.
+func (l *Link) Refuse(refuses bool) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.closed || refuses == (l.listener == nil) {
+		return nil
+	}
+	if refuses {
+		l.stopListening()
+		l.reserved, _ = process.ReservePort(l.addr.Port) // dials fail without it, too
+		return nil
+	}
+	listener, err := net.Listen("tcp4", l.Addr())
+	if err != nil {
+		return fmt.Errorf("%s: %w", l.title, err)
+	}
+	l.stopListening()
+	l.listener = listener
+	l.wg.Go(func() { l.accept(listener) })
+	return nil
+}
+
+// stopListening frees the port. Link.mu must be held.
+func (l *Link) stopListening() {
+	if l.listener != nil {
+		shutDown(l.listener)
+		_ = l.listener.Close()
+	}
+	if l.reserved != nil {
+		l.reserved.Free()
+	}
+	l.listener, l.reserved = nil, nil
+}
+
+// shutDown also ends the listening of a copy of the socket, which each child process has until its exec.
+func shutDown(listener net.Listener) {
+	socket, ok := listener.(syscall.Conn)
+	if !ok {
+		return
+	}
+	if raw, err := socket.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) { _ = syscall.Shutdown(int(fd), syscall.SHUT_RDWR) })
+	}
+}

@@ -1,0 +1,338 @@
+package app
+
+import (
+	_ "embed"
+	"encoding/json"
+	"fmt"
+	"html/template"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker/timeline"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/drawing"
+	"lockchaos/internal/report/page"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/program"
+)
+
+// Report is the result of a series of runs.
+type Report struct {
+	Command  []string   `json:"command"`
+	Quiet    int        `json:"quiet"` // runs without a fault
+	Locks    []Lock     `json:"locks"`
+	Trials   []Outcome  `json:"trials"`
+	Advisory []Advisory `json:"advisory,omitempty"`
+	Doubts   []Doubt    `json:"doubts,omitempty"`
+	Observed []string   `json:"observed,omitempty"` // the services whose writes were seen
+}
+
+// Lock is one kind of lock.
+type Lock struct {
+	Pattern string  `json:"pattern"`
+	Guards  []Guard `json:"guards"`
+	Use     Use     `json:"use"`
+	Times   string  `json:"times"` // the name of a file with the duration of each hold, for chaos odds
+
+	holds []*Hold
+}
+
+// Outcome is the result of one experiment.
+type Outcome struct {
+	Fault   Fault         `json:"fault"`
+	Failed  bool          `json:"failed"`
+	Failure string        `json:"failure,omitempty"`
+	Took    time.Duration `json:"took"`
+	Answers []Answer      `json:"answers"`
+	Output  string        `json:"output,omitempty"` // the name of a file with the output of the failed command
+
+	output string
+}
+
+// List returns the locks of an application, sorted by pattern.
+func (k *Knowledge) List() []Lock {
+	var list []Lock
+	for _, kind := range k.Locks {
+		list = append(list, Lock{Pattern: kind.Pattern, Guards: kind.Guards, Use: kind.Use, holds: kind.Holds})
+	}
+	slices.SortFunc(list, func(a, b Lock) int { return strings.Compare(a.Pattern, b.Pattern) })
+	return list
+}
+
+// write prints the locks, and the keys that may be locks.
+func (k *Knowledge) write(w io.Writer) {
+	for _, l := range k.List() {
+		l.Write(w)
+	}
+	for _, a := range k.advisory {
+		fmt.Fprintf(w, "  %s\n", a)
+	}
+	for _, d := range k.doubts[:min(len(k.doubts), maxListed)] {
+		fmt.Fprintf(w, "  %s\n", d)
+	}
+	for _, pattern := range k.Names.Locks {
+		if k.Locks[pattern] == nil {
+			fmt.Fprintf(w, "  --lock '%s' fits no key that a client has set\n", shorten(pattern))
+		}
+	}
+}
+
+// Write prints how the quiet runs used the lock.
+func (l Lock) Write(w io.Writer) {
+	u := l.Use
+	fmt.Fprintf(w, "  %s  %s, %s\n", shorten(l.Pattern), plural.Count(u.Holds, "hold"), u.Waits())
+	if u.Lease == 0 {
+		fmt.Fprintf(w, "    It never expires: if its holder crashes, it stays locked.\n")
+	} else if u.Renewed > 0 {
+		fmt.Fprintf(w, "    TTL %v. %s\n", rounded(u.Lease), u.renewals())
+	} else {
+		fmt.Fprintf(w, "    TTL %v. Holds used %s of it (median), at most %s.\n", rounded(u.Lease), percent(u.Median), percent(u.Longest))
+	}
+	for i, g := range l.Guards {
+		if i == maxListed {
+			fmt.Fprintf(w, "    and %s\n", plural.Count(len(l.Guards)-i, "more statement"))
+			break
+		}
+		fmt.Fprintf(w, "    protects %s (%d of %d)\n", shorten(g.Text), g.Under, g.Of)
+	}
+	for _, problem := range u.Problems() {
+		fmt.Fprintf(w, "    ! %s\n", problem)
+	}
+}
+
+const maxListed = 5
+
+func (u Use) renewals() string {
+	return fmt.Sprintf("%d of %d holds were renewed. The longest took %v, which is %s of the TTL. At most %s of a lease passed without a renewal.",
+		u.Renewed, u.Holds, rounded(u.Held), percent(float64(u.Held)/float64(u.Lease)), percent(u.Longest))
+}
+
+// Waits describes how often and how long owners waited for the lock.
+func (u Use) Waits() string {
+	if u.Refused == 0 {
+		return "no waits"
+	}
+	text := plural.Either(u.Refused, "refused try", "refused tries")
+	if u.Waited > 0 {
+		text += fmt.Sprintf(", %s of up to %v", plural.Count(u.Waited, "wait"), max(time.Millisecond, u.Wait.Round(time.Millisecond)))
+	}
+	return text
+}
+
+// Problems describes mistakes in the use of a lock that already show in the quiet runs.
+func (u Use) Problems() []string {
+	var list []string
+	add := func(n, of int, text string) {
+		if n > 0 {
+			list = append(list, fmt.Sprintf("%d of %d %s", n, of, text))
+		}
+	}
+	add(u.Early, u.Writes, "writes were committed after the lock was released: the next holder may still read the old data.")
+	add(u.Late, u.Holds, "holds were longer than the TTL.")
+	add(u.Deleted, u.Holds, "releases did not compare the owner: after its TTL, a holder deletes the lock of the next holder.")
+	if u.Same != "" {
+		list = append(list, fmt.Sprintf("All owners set the value %q: after its TTL, a holder cannot distinguish its lock from the lock of the next holder.", clean.Line(u.Same, 40)))
+	}
+	add(u.NeverReleased, u.Holds, "holds were never released.")
+	return list
+}
+
+// Write prints the result of an experiment.
+func (o Outcome) Write(w io.Writer) {
+	result := "passed"
+	if o.Failed {
+		result = "FAILED  " + shorten(o.Failure)
+	} else if slices.ContainsFunc(o.Answers, func(a Answer) bool { return a.Verdict == NotFenced }) {
+		result = "NOT FENCED"
+	} else if slices.ContainsFunc(o.Answers, func(a Answer) bool { return a.Verdict == NoAnswer || a.Verdict == Untested }) {
+		result = "nothing proved"
+	}
+	fmt.Fprintf(w, "%-13s %s\n", o.Fault, result)
+	for _, a := range o.Answers {
+		where := ""
+		if len(o.Answers) > 1 {
+			where = shorten(a.Lock) + ": "
+		}
+		if a.Verdict == NoAnswer {
+			where = "NO ANSWER  " + where
+		}
+		fmt.Fprintf(w, "  %s%s\n", where, strings.Join(append(slices.Clone(a.Evidence), a.Advice), "\n  "))
+	}
+}
+
+func percent(part float64) string { return fmt.Sprintf("%.0f%%", 100*part) }
+
+func rounded(d time.Duration) time.Duration { return d.Round(10 * time.Millisecond) }
+
+func shorten(text string) string { return clean.Line(strings.Join(strings.Fields(text), " "), 160) }
+
+// Broken reports whether an experiment has damaged data.
+func (r *Report) Broken() bool {
+	return slices.ContainsFunc(r.Trials, func(o Outcome) bool {
+		return slices.ContainsFunc(o.Answers, func(a Answer) bool { return a.Verdict == NotFenced })
+	})
+}
+
+// decisive returns the most important answer.
+func (r *Report) decisive() Answer {
+	for _, verdict := range []Verdict{NotFenced, Untested, NoAnswer, Needed, Fenced, Harmless} {
+		for _, o := range r.Trials {
+			for _, a := range o.Answers {
+				if a.Verdict == verdict && (a.Verdict != NoAnswer || a.leavesDoubt()) {
+					return a
+				}
+			}
+		}
+	}
+	return Answer{}
+}
+
+// Answered reports whether the experiments have proved something about the data.
+func (r *Report) Answered() bool {
+	return slices.Contains([]Verdict{NotFenced, Needed, Fenced, Harmless}, r.decisive().Verdict)
+}
+
+// Headline is the most important answer.
+func (r *Report) Headline() string {
+	switch r.decisive().Verdict {
+	case NotFenced:
+		return "The data is not safe: a fault of a lock damages it"
+	case Untested:
+		return "No answer: writes without the lock were accepted, and no test noticed"
+	case NoAnswer:
+		return "No answer: the experiments do not show whether the data is safe"
+	case Needed:
+		return "The data needs its lock"
+	case Fenced:
+		return "The observed writes are fenced"
+	case Harmless:
+		return "No write without the lock was seen"
+	}
+	if len(r.Locks) == 0 && len(r.Advisory) > 0 {
+		return "No answer: the only locks are advisory locks, which no pause can end"
+	}
+	return "No answer: the experiments could not disturb the locks"
+}
+
+// Reach says what the headline covers, or what to do if nothing was proved.
+func (r *Report) Reach() string {
+	switch a := r.decisive(); {
+	case a.Verdict == NotFenced:
+		return fmt.Sprintf("The experiment %q shows that %s is not fenced.", a.Fault, shorten(a.Lock))
+	case !r.Answered():
+		return "Nothing was proved. " + useTwice
+	}
+	return "Observed: " + strings.Join(r.Observed, ", ") + ". Other effects, such as calls to a vendor, were not observed and may happen twice: use --twice with --through or --check."
+}
+
+// Conclusion returns the verdict in one line.
+func (r *Report) Conclusion() string { return r.Headline() + ". " + r.Reach() }
+
+// leavesDoubt reports whether an experiment without an answer outweighs the good answers of others.
+func (a Answer) leavesDoubt() bool {
+	return a.Fault == NoLock || a.Fault == Expire || a.Accepted+a.Alone > 0 || len(a.unseen) > 0
+}
+
+//go:embed page.tmpl
+var pageText string
+
+func parsePage(text string) *template.Template {
+	return template.Must(template.New("page").Funcs(pageFuncs).Parse(text))
+}
+
+var pageFuncs = template.FuncMap{
+	"css": func() template.CSS { return template.CSS(page.CSS()) }, "time": drawing.Time, "percent": percent, "program": program.Name,
+	"plain": func(s string) string { return clean.Line(s, 1000) },
+	"join":  func(words []string) string { return strings.Join(words, " ") },
+}
+
+// Save writes the report into a directory: a page, and the same data as JSON. For each experiment,
+// it writes the history of the worst lock. For each kind of lock, it writes how long the lock was
+// held.
+func (r *Report) Save(dir string) error {
+	for i := range r.Trials {
+		o := &r.Trials[i]
+		if o.Failed {
+			o.Output = strings.ReplaceAll(string(o.Fault), " ", "-") + ".log"
+			if err := results.SaveBytes(dir, o.Output, []byte(o.output)); err != nil {
+				return err
+			}
+		}
+		for j := range o.Answers {
+			if err := o.Answers[j].save(dir, fmt.Sprintf("%s-%d", strings.ReplaceAll(string(o.Fault), " ", "-"), j+1)); err != nil {
+				return err
+			}
+		}
+	}
+	for i := range r.Locks {
+		l := &r.Locks[i]
+		l.Times = fmt.Sprintf("work-%d.txt", i+1)
+		var b strings.Builder
+		for _, h := range l.holds {
+			if !h.To.IsZero() {
+				fmt.Fprintln(&b, h.To.Sub(h.From))
+			}
+		}
+		if err := results.SaveBytes(dir, l.Times, []byte(b.String())); err != nil {
+			return err
+		}
+	}
+	return savePage(dir, parsePage(pageText), r)
+}
+
+// SaveRounds writes all that was judged into a directory. The file holds the data of the application.
+func (r *Report) SaveRounds(dir string) error {
+	var all [][]*sighting
+	for _, o := range r.Trials {
+		var seen []*sighting
+		for _, a := range o.Answers {
+			seen = append(seen, a.seen)
+		}
+		all = append(all, seen)
+	}
+	return results.Save(dir, roundsFile, all)
+}
+
+func savePage(dir string, t *template.Template, r any) error {
+	if err := results.Save(dir, File, r); err != nil {
+		return err
+	}
+	f, err := os.Create(filepath.Join(dir, page.File))
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return t.Execute(f, r)
+}
+
+// save writes the history of an answer, and draws its picture.
+func (a *Answer) save(dir, name string) error {
+	h := a.result.History(a.result.worst(a.Lock))
+	if h == nil { // the lock was not used
+		return nil
+	}
+	_, t, err := timeline.Examine(h)
+	if err != nil {
+		return err
+	}
+	if a.Accepted+a.Refused+a.Destroyed > 0 {
+		a.Picture, a.Moments = template.HTML(drawing.Timeline(t, name)), t.Moments
+	}
+	a.History = name + ".jsonl"
+	var b strings.Builder
+	lines := json.NewEncoder(&b)
+	if err := lines.Encode(h.Header); err != nil {
+		return err
+	}
+	for _, e := range h.Events {
+		if err := lines.Encode(e); err != nil {
+			return err
+		}
+	}
+	return results.SaveBytes(dir, a.History, []byte(b.String()))
+}

@@ -1,0 +1,91 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/commands/app/state"
+)
+
+// idempotencyHeaders are the headers by which vendors promise to carry out a repeated request only once.
+// The names are in the form of http.CanonicalHeaderKey.
+var idempotencyHeaders = []string{"Idempotency-Key", "X-Idempotency-Key", "Paypal-Request-Id", "Repeatability-Request-Id"}
+
+// repeat is a request that does not count if the vendor keeps its promise.
+type repeat struct {
+	name   string // the method and the path
+	header string // empty for a PUT or a DELETE
+}
+
+func (r repeat) String() string {
+	if r.header == "" {
+		return r.name
+	}
+	return r.name + " with the same " + r.header
+}
+
+// addRequests adds a table for each method and path of the accepted requests. A repeated PUT or DELETE
+// replaces the earlier one, and a request with a repeated idempotency header does not count.
+func addRequests(s state.State, requests []state.Request) (repeats []repeat) {
+	keys := map[string]bool{}
+	for _, r := range requests {
+		if !r.Accepted {
+			continue
+		}
+		name, row := r.Method+" "+r.Path, state.Row{Values: r.Values}
+		root, _, _ := strings.Cut(strings.TrimPrefix(r.Path, "/"), "/")
+		t := cmp.Or(s[name], &state.Table{Family: r.Method + " /" + root + "/*", Note: "without an idempotency key in a known header"})
+		s[name] = t
+		if header, key := idempotencyKey(r); header != "" {
+			if keys[key] {
+				repeats = append(repeats, repeat{name, header})
+				continue
+			}
+			keys[key] = true
+			t.Note = "with different idempotency keys"
+		}
+		if r.Method == http.MethodPut || r.Method == http.MethodDelete {
+			row.Key = cmp.Or(r.Query, state.Only)
+			if i := slices.IndexFunc(t.Rows, func(old state.Row) bool { return old.Key == row.Key }); i >= 0 {
+				t.Rows = slices.Delete(t.Rows, i, i+1)
+				repeats = append(repeats, repeat{name: name})
+			}
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	return repeats
+}
+
+// idempotencyKey returns an idempotency header of a request, or "". Two requests have the same key only
+// if all such headers agree, because the vendor may read any of them.
+func idempotencyKey(r state.Request) (header, key string) {
+	key = r.Method + " " + r.Path
+	for _, name := range idempotencyHeaders {
+		if hash, sent := r.Headers[name]; sent {
+			header = name
+			key += fmt.Sprintf(" %s=%d", name, hash)
+		}
+	}
+	return header, key
+}
+
+// weighRequests names each request of an overlapped round whose effect was not seen.
+func (j *judge) weighRequests(r *Round) {
+	for _, again := range r.repeats {
+		if !j.ignored(again.name) {
+			AddOnce(&j.Trusted, again.String())
+		}
+	}
+	for _, q := range r.End.Requests {
+		switch name := q.Method + " " + q.Path; {
+		case j.ignored(name):
+		case q.Reads():
+			AddOnce(&j.Reads, name)
+		case q.Unclear:
+			j.doubt("%s got a server error or no reply, so its effect is unknown. Let the mock answer it, or add %s.", short(name), flag(name))
+		}
+	}
+}

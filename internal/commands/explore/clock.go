@@ -1,0 +1,46 @@
+package explore
+
+import (
+	"context"
+
+	"lockchaos/internal/commands/explore/search"
+	"lockchaos/internal/commands/explore/stepping"
+)
+
+// start gives a plan its runner. If the virtual clock fails, it plans anew for real time. noClock says why a
+// search on real servers runs in real time.
+func (o Options) start(ctx context.Context, site *site, plan *search.Search) (noClock string, err error) {
+	if err := site.equip(ctx, plan, o.Jobs); err != nil || site.pool == nil {
+		return "", err
+	}
+	noClock = "--clock real asks for that"
+	if !plan.Subject.InRealTime() {
+		trouble := site.pool.CheckClock(ctx)
+		if trouble == nil || ctx.Err() != nil {
+			return "", nil
+		}
+		noClock = trouble.Error()
+	}
+	*plan, err = o.planInRealTime()
+	if err != nil {
+		return "", err
+	}
+	return noClock, site.equip(ctx, plan, o.Jobs)
+}
+
+// planInRealTime keeps the lease and the timeouts that the lock has on the virtual clock. If that lease is a
+// library's own, a scout searches with a short one. With a lease of the user, the timeouts are scaled to that.
+func (o Options) planInRealTime() (search.Search, error) {
+	o.Clock = search.RealClock
+	short, err := o.plan()
+	if err != nil || o.TTL != 0 {
+		return short, err
+	}
+	o.Clock = stepping.VirtualClock
+	plan, err := o.plan()
+	plan.Subject.Clock = ""
+	if plan.Subject.TTL != short.Subject.TTL {
+		plan.Scout = &search.Scout{Subject: short.Subject}
+	}
+	return plan, err
+}

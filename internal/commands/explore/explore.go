@@ -1,0 +1,249 @@
+// Package explore is the command chaos explore. It finds bugs in a lock or a leader election on Redis or PostgreSQL.
+// It injects faults at each of the lock's own commands, and begins with the schedules that have the fewest faults.
+package explore
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"runtime"
+	"time"
+
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/cluster/local/process"
+	"lockchaos/internal/commands/explore/search"
+	"lockchaos/internal/commands/explore/servers"
+	"lockchaos/internal/commands/explore/simulated"
+	"lockchaos/internal/commands/explore/stepping"
+	"lockchaos/internal/engine/accept"
+	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/input"
+)
+
+// Options describe a search. Only Lock is required.
+type Options struct {
+	Lock     string // a lock system, a library as NAME@VERSION, or the command of a host
+	World    string // local or sim
+	Nodes    int
+	Server   string // postgres, in place of Redis nodes
+	Replica  bool   // the only node has a replica, which lags or takes over
+	Hosts    int
+	Clock    string         // of real servers: virtual or real; empty for virtual, where that works
+	TTL      time.Duration  // 0 for one second; a library by name has its own
+	Settings map[string]any // options of the lock system, or settings of the host
+
+	Depth     int           // the most deviations in one schedule; 0 for no limit
+	For       time.Duration // ends the search, even without a verdict; 0 for no limit
+	Spare     time.Duration // ends the search if it has a verdict, and does not count the wait for generated callers; 0 for no limit
+	KeepGoing bool          // after a bug, also try schedules with more deviations
+	Jobs      int           // schedules at a time; 0 for as many as suit the processors
+	Shard     *results.Shard
+	Only      []string // names of situations and deviations; nil for all
+	Accept    string   // a file with the bugs and causes that do not fail the search
+	// Known, if set, looks up a bug or a cause in the record of known bugs. command is that of the host.
+	Known func(command []string, cause string) *results.KnownBug
+
+	// Progress is called after each schedule. line describes the state of the search.
+	Progress func(line func() string)
+	// Confirmed is called with each bug that fails the search, as soon as it counts. Its schedule is not yet the shortest.
+	Confirmed func(bug *Result)
+	Place
+}
+
+// Place says where schedules run.
+type Place struct {
+	// Bubble runs a function in virtual time. Without it, simulated schedules run in copies of this
+	// program, whose arguments are Worker. These copies must call Serve.
+	Bubble func(func())
+	Worker []string
+	// Machine starts real servers. If it is nil, the search opens its own.
+	Machine *local.Machine
+	// CheckHost may refuse the command of a host before it is started.
+	CheckHost func(command []string) error
+}
+
+// Result is the result of a search. Its JSON form is search.json.
+type Result struct{ report search.Report }
+
+// Search runs a search. After an error or an interrupt, the result has what was done until then, or is
+// nil if nothing was judged. An error that the user must correct is a *process.SettingError.
+func Search(ctx context.Context, o Options) (*Result, error) {
+	plan, err := o.plan()
+	if err != nil {
+		return nil, &process.SettingError{Err: err}
+	}
+	site, err := o.open(ctx, plan.Subject)
+	if err != nil {
+		return nil, err
+	}
+	defer site.close()
+	noClock, err := o.start(ctx, site, &plan)
+	if err != nil {
+		return nil, err
+	}
+	baseline, err := o.understand(ctx, site, &plan)
+	if err != nil {
+		return nil, blameHost(err)
+	}
+	if o.Progress != nil {
+		plan.Progress = (&progress{Options: o, began: time.Now()}).show
+	}
+	if o.Confirmed != nil {
+		plan.Confirmed = func(early *search.Report) {
+			early.Machine = site.about
+			o.lookUp(early)
+			o.Confirmed(&Result{*early})
+		}
+	}
+	found, err := plan.Run(ctx)
+	if library, _ := libraries.OfCommand(plan.Subject.Command); library != nil && errors.Is(err, stepping.ErrHost) {
+		err = library.Explain(err)
+	}
+	if err != nil && len(found.Cases) == 0 || isWrongFlag(err) {
+		return nil, blameHost(err)
+	}
+	found.Machine = site.about
+	if noClock != "" {
+		found.LacksClock(noClock, o.Clock == stepping.VirtualClock)
+	}
+	if err != nil {
+		found.Stopped = err.Error()
+	}
+	found.Baseline = baseline
+	if err == nil && isUsersHost(plan.Subject) {
+		plan.Locate(ctx, found)
+	}
+	o.lookUp(found)
+	if err == nil && o.For == 0 && plan.Scout == nil { // with the real lease in real time, a trial takes too long
+		o.tryRemedies(ctx, site, found)
+	}
+	return &Result{*found}, blameHost(err)
+}
+
+// understand fits a plan to a host of the user. We know the keys and the leases of our own hosts.
+func (o Options) understand(ctx context.Context, site *site, plan *search.Search) (notes []string, err error) {
+	if library, _ := libraries.OfCommand(plan.Subject.Command); library != nil && library.IsElection() { // the plan has checked it
+		return o.understandElection(ctx, site, plan)
+	}
+	if !isUsersHost(plan.Subject) {
+		return nil, nil
+	}
+	notes, err = plan.Understand(ctx, func() error { return site.equip(ctx, plan, o.Jobs) })
+	if errors.Is(err, search.ErrElection) {
+		return o.understandElection(ctx, site, plan)
+	}
+	return notes, err
+}
+
+func isUsersHost(s stepping.Subject) bool {
+	library, _ := libraries.OfCommand(s.Command) // the plan has checked it
+	return library == nil && s.System == locks.External
+}
+
+func (o Options) plan() (search.Search, error) {
+	given := stepping.Subject{World: o.World, Nodes: o.Nodes, Server: o.Server, Replica: o.Replica, Hosts: o.Hosts, TTL: o.TTL, Options: o.Settings, Clock: o.Clock}
+	subject, err := search.NewSubject(o.Lock, given)
+	if err != nil {
+		return search.Search{}, err
+	}
+	plan := search.Search{Subject: subject, Depth: o.Depth, For: o.For, Spare: o.Spare, KeepGoing: o.KeepGoing, Shard: o.Shard, Jobs: o.jobs(subject)}
+	plan.Callers, plan.Only = true, o.Only
+	plan.Accept, err = accept.Read(o.Accept)
+	return plan, input.BadFlag("accept", err)
+}
+
+// Heading checks the options without starting anything, and returns the kind and the subject of their result.
+// The error is one that the user must correct.
+func (o Options) Heading() (*results.Result, error) {
+	plan, err := o.plan()
+	if err != nil {
+		return nil, err
+	}
+	return (&search.Report{Subject: plan.Subject, Only: o.Only, Shard: o.Shard}).Heading(), nil
+}
+
+func (o Options) jobs(s stepping.Subject) int {
+	switch {
+	case s.World != scenario.Simulation:
+		return cmp.Or(o.Jobs, servers.Jobs)
+	case o.Bubble != nil:
+		return 1
+	}
+	return cmp.Or(o.Jobs, runtime.GOMAXPROCS(0))
+}
+
+// blameHost marks the error of a host or a selection as one that the user must correct.
+func blameHost(err error) error {
+	if errors.Is(err, stepping.ErrHost) || isWrongFlag(err) {
+		return &process.SettingError{Err: err}
+	}
+	return err
+}
+
+func isWrongFlag(err error) bool {
+	_, is := errors.AsType[*input.FlagError](err)
+	return is
+}
+
+// Serve is the loop of a worker: see Place.
+func Serve(bubble func(func()), in io.Reader, out io.Writer) error {
+	return simulated.Serve(bubble, in, out)
+}
+
+// Answer says in one sentence what the search has tried and found.
+func (r *Result) Answer() string { return r.report.Answer() }
+
+// Notes counts the schedules, and explains the gaps.
+func (r *Result) Notes() []string { return r.report.Notes() }
+
+// ExitCode is 0 only if the search found no bug but accepted ones, and has judged all schedules with one deviation.
+func (r *Result) ExitCode() int { return r.report.ExitCode() }
+
+// Save writes the result into a new batch below root, with an ordinary run for each schedule that
+// decides the answer. repeat returns the command that repeats the run in a directory.
+func (r *Result) Save(root string, repeat func(dir string) string) (batch string, runs []*results.Assessment, err error) {
+	return r.report.Save(root, repeat)
+}
+
+// SaveIn is like Save for a batch that exists.
+func (r *Result) SaveIn(batch string, repeat func(dir string) string) ([]*results.Assessment, error) {
+	return r.report.SaveIn(batch, repeat)
+}
+
+// Describe returns the result in the shape of all results, with a check for each cause.
+func (r *Result) Describe() *results.Result { return r.report.Describe() }
+
+// MarshalJSON implements json.Marshaler.
+func (r *Result) MarshalJSON() ([]byte, error) { return json.Marshal(&r.report) }
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (r *Result) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &r.report) }
+
+// Merge joins the shards of a search that lie at or below the paths. It returns nil if there are none.
+func Merge(paths []string, mixedCommits bool) (*Result, error) {
+	shards, err := search.FindShards(paths)
+	if err != nil || len(shards) == 0 {
+		return nil, err
+	}
+	whole, err := search.Merge(shards, mixedCommits)
+	if err != nil {
+		return nil, err
+	}
+	return &Result{*whole}, nil
+}
+
+// Compare pairs the causes of the searches that are saved in two directories. The error is one that the user
+// must correct.
+func Compare(a, b string) (*results.SearchChanges, error) {
+	old, errA := search.Open(a)
+	now, errB := search.Open(b)
+	if err := cmp.Or(errA, errB); err != nil {
+		return nil, err
+	}
+	return search.Compare(old, now), nil
+}

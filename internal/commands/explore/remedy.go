@@ -1,0 +1,103 @@
+package explore
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/internal/commands/explore/cause"
+	"lockchaos/internal/commands/explore/search"
+	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/sys/gate"
+)
+
+// lookUp marks the bugs that the record has.
+func (o Options) lookUp(found *search.Report) {
+	for i := range found.Cases {
+		c := &found.Cases[i]
+		if o.Known != nil && c.Bug != "" {
+			c.Known = o.Known(found.Subject.Command, c.Bug)
+			c.Newer = o.versionWithout(found.Subject.Command, c.Bug)
+		}
+	}
+}
+
+// versionWithout returns the newest version that we ran, if it is newer and the record has no such bug for it.
+func (o Options) versionWithout(command []string, bug string) string {
+	library, _ := libraries.OfCommand(command) // the search has checked it
+	if library == nil || library.Newer() == "" {
+		return ""
+	}
+	newest := slices.Clone(command)
+	name, _, _ := strings.Cut(command[2], "@")
+	newest[2] = name + "@" + library.Newer()
+	if o.Known(newest, bug) != nil {
+		return ""
+	}
+	return library.Newer()
+}
+
+// halfLease is a value in the option of a remedy.
+const halfLease = "half-lease"
+
+// tryRemedies runs the schedules of each known bug with the option that should help, and notes the result.
+func (o Options) tryRemedies(ctx context.Context, site *site, found *search.Report) {
+	for i := range found.Cases {
+		c := &found.Cases[i]
+		if !c.Shrunk || c.Accepted || c.Known == nil || c.Known.Option == "" {
+			continue
+		}
+		option := strings.ReplaceAll(c.Known.Option, halfLease, (found.Subject.TTL / 2).String())
+		if result := o.trial(ctx, site, found, c.Bug, option); result != "" {
+			c.Trial = fmt.Sprintf("We ran its test cases with --option %s: %s.", option, result)
+		}
+	}
+}
+
+// trial returns what an option does to the harm of a bug, or "" if its schedules cannot tell.
+func (o Options) trial(ctx context.Context, site *site, found *search.Report, bug, option string) string {
+	name, value, _ := strings.Cut(option, "=")
+	lock, _ := scenario.Choose(o.Lock, o.Settings, "") // the search has checked it
+	lock, err := lock.Set(name, value)
+	if err != nil {
+		return ""
+	}
+	o.Lock, o.Settings = lock.Text, nil
+	o.TTL, o.Accept = found.Subject.TTL, ""
+	plan, err := o.plan()
+	library, _ := libraries.OfCommand(plan.Subject.Command)
+	if err != nil || library == nil || plan.Subject.Clock != found.Subject.Clock {
+		return ""
+	}
+	gate.Admit(plan.Subject.Command) // another kind has another command, and our own hosts need no consent
+	if site.equip(ctx, &plan, o.Jobs) != nil {
+		return ""
+	}
+	result := "the harm is gone"
+	for _, c := range found.Faults() {
+		if c.Bug != bug {
+			continue
+		}
+		switch left, known := plan.Remains(ctx, c); {
+		case left != nil:
+			return stillWords(*left)
+		case !known:
+			result = ""
+		}
+	}
+	return result
+}
+
+// stillWords names the harm that a remedy has left.
+func stillWords(c cause.Cause) string {
+	switch {
+	case c.Harm == cause.NoHolder && c.Lasted > 0:
+		return fmt.Sprintf("the lock still stays blocked, for %s", c.Lasted.Round(100*time.Millisecond))
+	case c.Harm == cause.NotShown:
+		return "the bug stays"
+	}
+	return fmt.Sprintf("harm remains (%s)", c.Harm)
+}

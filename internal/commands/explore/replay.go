@@ -1,0 +1,208 @@
+package explore
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/internal/cluster/local/process"
+	"lockchaos/internal/commands/explore/bug"
+	"lockchaos/internal/commands/explore/cause"
+	"lockchaos/internal/commands/explore/search"
+	"lockchaos/internal/commands/explore/stepping"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/history"
+)
+
+// Replayed is a saved schedule that has run again.
+type Replayed struct {
+	History *history.History
+	// Bug is the bug that it shows now, the saved one if possible. It is nil if there is none.
+	Bug *checker.Finding
+	// Cause is the name of that bug. For a run that was saved without a cause, it is the kind of the finding.
+	Cause string
+	// Name is that of its first wrong step.
+	Name string
+	// Doubt says why this run cannot be compared with the saved one.
+	Doubt string
+	// Diverged is set if the lock no longer sends the commands of the saved schedule.
+	Diverged bool
+	// RealTime says why a schedule that was saved on the virtual clock ran in real time.
+	RealTime string
+	// Runs counts the runs of the saved schedule. A client with random pauses shows its bug only in some.
+	Runs int
+	// Near counts the schedules that Recheck has tried around the saved one. If one of them shows the saved
+	// bug, the fields above describe it.
+	Near int
+	// Others names the other causes that these schedules show.
+	Others []string
+}
+
+// Replay runs the schedule of a run that Result.Save has written. Its errors are like those of Search.
+func Replay(ctx context.Context, run *results.Saved, where Place) (*Replayed, error) {
+	return replay(ctx, run, Options{Place: where}, false)
+}
+
+// Recheck is Replay for a lock that may have changed. It uses Lock, Progress and Place of the options. If the
+// saved bug does not show on o.Lock, or if the commands have changed, it searches near the schedule.
+func Recheck(ctx context.Context, run *results.Saved, o Options) (*Replayed, error) {
+	return replay(ctx, run, o, true)
+}
+
+func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) (*Replayed, error) {
+	saved := savedBug{run.Manifest.Search}
+	subject, job, err := scheduleOn(run, o.Lock)
+	if err != nil {
+		return nil, &process.SettingError{Err: err}
+	}
+	plan := search.Search{Subject: subject, Jobs: o.jobs(subject)}
+	site, err := o.open(ctx, subject)
+	if err != nil {
+		return nil, err
+	}
+	defer site.close()
+	runs, mayHide := 1, saved.Finding != "" && isUsersHost(subject)
+	outcome, err := site.repeat(ctx, &plan, job)
+	for ; err == nil && mayHide && runs < search.Chances && showsNothing(outcome); runs++ {
+		outcome, err = site.repeat(ctx, &plan, job)
+	}
+	if err != nil {
+		return nil, blameHost(err)
+	}
+	r := &Replayed{Doubt: outcome.Doubt, Diverged: outcome.Diverged, RealTime: outcome.RealTime, Runs: runs}
+	if r.Diverged {
+		r.Doubt = cmp.Or(r.Doubt, "the lock no longer sends the commands of this test case: run chaos explore again")
+	}
+	if err := r.show(outcome.History, saved, outcome.Faults); err != nil {
+		return nil, err
+	}
+	stillFails := r.Doubt == "" && r.Bug != nil && saved.resembles(r)
+	if !maySearch || saved.Finding == "" || stillFails || o.Lock == "" && !r.Diverged {
+		return r, nil
+	}
+	if o.Progress != nil {
+		plan.Progress = (&progress{Options: o, began: time.Now()}).show
+	}
+	near, err := plan.Near(ctx, job.Schedule)
+	if err != nil {
+		return nil, blameHost(err)
+	}
+	return r, r.addNear(near, saved, job.Depth())
+}
+
+func showsNothing(o *search.Outcome) bool { return o.Faults == nil && o.Doubt == "" && !o.Diverged }
+
+// scheduleOn returns a saved schedule on another lock, or on its own for "".
+func scheduleOn(run *results.Saved, lock string) (stepping.Subject, search.Job, error) {
+	subject, job, err := search.ScheduleOf(run)
+	switch {
+	case err != nil || lock == "":
+	case run.Manifest.Search.Finding == "":
+		err = errors.New("the saved test case shows no bug, so it cannot check another lock: run chaos explore")
+	default:
+		subject, err = search.Replace(subject, lock)
+	}
+	return subject, job, err
+}
+
+// repeat runs a saved job on its own clock. If the machine is too busy for real time, it takes the virtual clock.
+func (s *site) repeat(ctx context.Context, plan *search.Search, job search.Job) (*search.Outcome, error) {
+	if err := s.equip(ctx, plan, 0); err != nil {
+		return nil, err
+	}
+	outcome, err := plan.Conclude(ctx, job)
+	if err != nil || !outcome.Busy || !plan.Subject.InRealTime() {
+		return outcome, err
+	}
+	plan.Subject.Clock = stepping.VirtualClock
+	return s.repeat(ctx, plan, job)
+}
+
+// savedBug is the bug for which a run was saved.
+type savedBug struct{ *results.Search }
+
+func (b savedBug) is(c cause.Cause) bool {
+	switch {
+	case b.Cause == nil:
+		return c.Finding == b.Finding
+	case b.Cause.Bug == "":
+		return c.Name == b.Cause.Name
+	}
+	return c.Bug.AnswersTo(b.Cause.Bug)
+}
+
+// resembles reports whether a replay shows the saved bug. Older files know no wrong step, so the finding must do.
+func (b savedBug) resembles(r *Replayed) bool {
+	if b.Cause != nil && b.Cause.Bug != "" {
+		return r.Name == b.Cause.Bug
+	}
+	return r.Bug.Kind() == b.Finding
+}
+
+// show sets the history, and the cause that is most like the saved one.
+func (r *Replayed) show(text []byte, saved savedBug, causes []cause.Cause) (err error) {
+	r.History, err = history.ReadAll(bytes.NewReader(text), "the new history")
+	if err != nil {
+		return err
+	}
+	v, err := checker.Judge(r.History)
+	if err != nil || causes == nil {
+		return err
+	}
+	i := slices.IndexFunc(causes, func(c cause.Cause) bool { return saved.is(c) && saved.Cause != nil && c.Name == saved.Cause.Name })
+	if i < 0 {
+		i = slices.IndexFunc(causes, saved.is)
+	}
+	if i < 0 {
+		i = slices.IndexFunc(causes, func(c cause.Cause) bool { return c.Finding == saved.Finding })
+	}
+	found := causes[max(0, i)]
+	r.Bug, r.Cause, r.Name = nil, found.Name, found.Bug.Name
+	if saved.Cause == nil {
+		r.Cause = found.Finding
+	} else if found.Bug.AnswersTo(saved.Cause.Bug) {
+		r.Name = saved.Cause.Bug
+	}
+	for _, f := range v.LibraryFaults() {
+		if r.Bug == nil && f.Kind() == found.Finding && f.At == found.At {
+			r.Bug = &f
+		}
+	}
+	return nil
+}
+
+// addNear adds the result of the search near the saved schedule, which has this number of deviations. Only
+// a complete search that has reached them can show that the bug is gone.
+func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error {
+	for _, l := range near.Levels {
+		r.Near += l.Ran
+	}
+	r.Doubt = ""
+	for _, c := range near.Faults() {
+		found := cause.Cause{Name: c.Cause, Finding: c.Finding, At: c.At, Bug: bug.Breach{Identity: c.Identity()}}
+		if saved.is(found) {
+			return r.show(c.History, saved, []cause.Cause{found})
+		}
+		if !slices.Contains(r.Others, c.Bug) {
+			r.Others = append(r.Others, c.Bug)
+		}
+	}
+	switch {
+	case near.Complete(depth) && depth < len(near.Levels) && near.Levels[depth].Ran > 0:
+		if r.Diverged { // this run is no evidence
+			r.History, r.Bug = nil, nil
+			r.Cause, r.Name = "", ""
+		}
+	case r.Others != nil:
+		r.Doubt = "the search near the saved test case met " + r.Others[0] + ", which may hide the saved bug: run chaos explore"
+	case near.Complete(depth):
+		r.Doubt = "the lock has no command at which the saved faults can happen: run chaos explore"
+	default:
+		r.Doubt = "the search near the saved test case is inconclusive: " + cmp.Or(near.Doubt, "the lock did not repeat its steps")
+	}
+	return nil
+}

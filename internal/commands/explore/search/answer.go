@@ -1,0 +1,220 @@
+package search
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"lockchaos/internal/commands/explore/stepping"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/plural"
+)
+
+// Answer says in one sentence what the search has tried and found.
+func (r *Report) Answer() string {
+	var parts []string
+	faulty := r.Callers.Faulty
+	for depth, l := range r.Levels {
+		faulty += l.Faulty
+		uneventfulStart := depth == 0 && len(r.Levels) > 1 && l.Faulty == 0 && r.Complete(0)
+		if uneventfulStart {
+			continue
+		}
+		part := r.share(depth)
+		if parts == nil {
+			parts = append(parts, part+" "+plural.Word(l.Total(), "test case", "test cases")+" "+withFaults(depth))
+		} else {
+			parts = append(parts, fmt.Sprintf("%s with %d", part, depth))
+		}
+	}
+	if c := r.Callers; c.Ran > 0 {
+		parts = append(parts, counted(c.Ran, "test case")+" with randomly chosen lock operations")
+	}
+	scope, bug := r.scope(), "bug"
+	if len(r.Faults()) > 0 {
+		bug = "new bug"
+	}
+	switch r.ExitCode() {
+	case results.ExitUnexpected:
+		return fmt.Sprintf("Ran %s: %s showed a bug. Set-up: %s.", strings.Join(parts, ", and "), number(faulty), scope)
+	case results.ExitInconclusive:
+		if r.suspicions() != nil {
+			return fmt.Sprintf("INCONCLUSIVE: a command looks wrong, but did no harm in %s. Set-up: %s.", strings.Join(parts, ", and in "), scope)
+		}
+		return fmt.Sprintf("INCONCLUSIVE: some test cases did not run or gave no result. The search found no %s in %s. Set-up: %s.", bug, strings.Join(parts, ", and in "), scope)
+	}
+	return fmt.Sprintf("Found no %s in %s. Set-up: %s.", bug, strings.Join(parts, ", and in "), scope)
+}
+
+func withFaults(n int) string {
+	if n == 0 {
+		return "without an injected fault"
+	}
+	return "with " + counted(n, "fault")
+}
+
+// share says how many schedules of a level have run.
+func (r *Report) share(depth int) string {
+	switch l := r.Levels[depth]; {
+	case l.NotRun > 0:
+		return number(l.Ran) + " of about " + number(roundUp(l.Total()))
+	case l.Ran < l.Total():
+		return number(l.Ran) + " of " + number(l.Total())
+	case !r.Complete(depth), r.Shard != nil && r.Shard.Of > 1, r.Only != nil:
+		return number(l.Ran)
+	default:
+		return "all " + number(l.Ran)
+	}
+}
+
+func (r *Report) scope() string {
+	nodes := counted(r.Subject.Nodes, "real server")
+	if r.Subject.World == scenario.Simulation {
+		nodes = counted(r.Subject.Nodes, "simulated server")
+	}
+	if r.Subject.Server != "" {
+		nodes = "PostgreSQL"
+	}
+	if r.Subject.Replica {
+		nodes += " with a replica"
+	}
+	scope := fmt.Sprintf("up to %d workers, %s", r.Hosts, nodes)
+	if title := (scenario.Lock{Command: r.Subject.Command}).Title(); title != "" {
+		scope = title + "; " + scope
+	}
+	isVirtual := r.Subject.Clock == stepping.VirtualClock
+	if isVirtual && r.Subject.Round == 0 && !r.Subject.NoLease {
+		scope += ", a lease of " + r.Subject.TTL.String()
+	}
+	if r.NoClock != "" {
+		scope += ", wrong clocks not tried"
+	}
+	if r.Subject.Options[stepping.OwnTimeouts] != nil && r.ShortLease == 0 {
+		scope += ", the client's own timeouts"
+	}
+	if r.Shard != nil {
+		scope += ", only shard " + r.Shard.String()
+	}
+	if r.Only != nil {
+		scope += ", --only " + strings.Join(r.Only, ",")
+	}
+	if isVirtual {
+		scope += ". chaos moved the clock forward instead of waiting"
+	}
+	if r.RealTime > 0 {
+		scope += ", but ran " + counted(r.RealTime, "test case") + " in real time"
+	}
+	return scope
+}
+
+// Notes counts the schedules, and explains the gaps.
+func (r *Report) Notes() []string {
+	var sum results.Level
+	for _, l := range r.Levels {
+		add(&sum, l)
+	}
+	all := sum
+	add(&all, r.Callers.Level)
+	notes := []string{fmt.Sprintf("In total, %s ran in %.1f s.", counted(all.Ran, "test case"), r.Took)}
+	if len(r.Levels) > 1 && r.Levels[0].Ran > 0 {
+		notes[0] += " chaos injected no fault into " + number(r.Levels[0].Ran) + " of them."
+	}
+	if sum.NotRun > 0 {
+		notes[0] += " About " + number(roundUp(sum.NotRun)) + " more did not run."
+	}
+	if all.Diverged+all.Unclear > 0 {
+		notes[0] += " Without a result: " + number(all.Diverged) + " diverged, " + number(all.Unclear) + " inconclusive."
+	}
+	note := func(when bool, words string) {
+		if when {
+			notes = append(notes, words)
+		}
+	}
+	notes = append(notes, r.suspicionNotes()...)
+	note(len(r.Levels) > 0 && r.Levels[0].Faulty > r.Levels[0].Accepted && len(r.Faults()) > 0, "A bug that needs no fault can hide others: fix it, and search again.")
+	notes = append(notes, r.Baseline...)
+	notes = append(notes, r.acceptedNotes()...)
+	notes = append(notes, r.Callers.notes()...)
+	note(r.Missing != "", r.Missing)
+	advice := "For a verdict, all test cases with 1 fault must run: let the search run to its end"
+	if r.limited {
+		advice += ", without --for"
+	}
+	note(sum.NotRun > 0 && r.Missing == "" && r.ExitCode() == results.ExitInconclusive, advice+".")
+	note(sum.Diverged > 0, "A test case diverges if the lock does not repeat its earlier steps, for example because of random pauses, or timers that end together. The first: "+r.FirstDiverged+".")
+	note(r.Reordered > 0, "In "+counted(r.Reordered, "test case")+", the workers got the lock in a different order than planned. Their faults still happened, so they count.")
+	note(sum.Unclear > 0, "The first inconclusive test case: "+r.Doubt+".")
+	note(r.Stretched > 0, counted(r.Stretched, "test case")+" ran with a longer lease, because the steps were too slow for the usual one.")
+	note(r.NoClock != "", "The search ran in real time, and tried no wrong clocks: "+r.NoClock+".")
+	note(r.ShortLease > 0, r.scoutNote())
+	note(r.RealTime > 0, counted(r.RealTime, "test case")+" ran in real time, because the virtual clock failed: "+r.Trouble+".")
+	notes = append(notes, r.repeatNotes(all.Ran)...)
+	note(r.Unrepeated > 0, counted(r.Unrepeated, "finding")+" did not repeat in new processes.")
+	for _, caveat := range r.Caveats {
+		notes = append(notes, "Note: "+caveat+".")
+	}
+	return notes
+}
+
+// acceptedNotes names the accepted causes that showed, and those that did not.
+func (r *Report) acceptedNotes() (notes []string) {
+	var shown, gone []string
+	for _, name := range r.Accept {
+		if r.hasName(name) {
+			shown = append(shown, name)
+		} else {
+			gone = append(gone, name)
+		}
+	}
+	if shown != nil {
+		notes = append(notes, "Accepted, and still there: "+strings.Join(shown, ", ")+".")
+	}
+	if gone != nil {
+		notes = append(notes, "Accepted, but not seen in this search: "+strings.Join(gone, ", ")+".")
+	}
+	return notes
+}
+
+func add(to *results.Level, l results.Level) {
+	*to = results.Level{
+		Ran: to.Ran + l.Ran, Faulty: to.Faulty + l.Faulty, Accepted: to.Accepted + l.Accepted,
+		Diverged: to.Diverged + l.Diverged, Unclear: to.Unclear + l.Unclear, NotRun: to.NotRun + l.NotRun,
+	}
+}
+
+// ProgressLine describes a level that is under way. found has the causes that fail the search so far.
+// left is the estimated time until its end, or 0.
+func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
+	part := "test cases with " + counted(depth, "injected fault")
+	if depth == CallersDepth {
+		part = "test cases with randomly chosen lock operations"
+	}
+	line := fmt.Sprintf("ran %s of about %s %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
+	if left >= time.Second {
+		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
+	}
+	if len(found) > 0 {
+		return line + ", bugs so far: " + strings.Join(found, ", ") + " (Ctrl-C stops, and explains them)"
+	}
+	return line + ", no bug so far"
+}
+
+// roundUp keeps two significant digits.
+func roundUp(n int) int {
+	if n <= 100 {
+		return n
+	}
+	return 10 * roundUp((n+9)/10)
+}
+
+func number(n int) string {
+	if n < 1000 {
+		return strconv.Itoa(n)
+	}
+	return fmt.Sprintf("%s,%03d", number(n/1000), n%1000)
+}
+
+// counted is plural.Count with commas in a large number.
+func counted(n int, thing string) string { return number(n) + " " + plural.Word(n, thing, thing+"s") }

@@ -1,0 +1,155 @@
+package search
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/commands/explore/bug"
+	"lockchaos/internal/commands/explore/cause"
+	"lockchaos/internal/commands/explore/stepping"
+	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/redact"
+)
+
+// groups returns the faults of each bug, the worst bug first. The first case of a group tells it best. A search
+// of d22906e1 has no bugs.
+func (r *Report) groups() (all [][]Case) {
+	for _, c := range r.Faults() {
+		switch i := slices.IndexFunc(all, func(group []Case) bool { return group[0].Bug == c.Bug }); {
+		case c.Bug == "":
+		case i < 0:
+			all = append(all, []Case{c})
+		default:
+			all[i] = append(all[i], c)
+		}
+	}
+	return all
+}
+
+// Bugs groups the causes by their first wrong step.
+func (r *Report) Bugs() (all []results.Bug) {
+	for _, group := range r.groups() {
+		first := group[0]
+		b := results.Bug{
+			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(group),
+			Accepted: first.Accepted, Known: first.Known, Run: r.key(first).Scenario,
+		}
+		b.File, b.Line, b.Function = stepping.SplitSource(first.Source)
+		for _, c := range group {
+			b.Count += c.Count
+			b.Causes = append(b.Causes, c.Cause)
+			b.Triggers = union(b.Triggers, c.Triggers)
+			b.Harms = union(b.Harms, []string{string(c.Harm)})
+		}
+		if worst := slices.MinFunc(group, byHarm); worst.Harm != first.Harm && !worst.Accepted {
+			b.Summary += " With " + worst.Trigger.Kind + ", the harm is worse: " + string(worst.Harm) + "."
+		}
+		all = append(all, b)
+	}
+	return all
+}
+
+func byHarm(a, b Case) int { return a.Harm.Rank() - b.Harm.Rank() }
+
+// advice returns the "To do" of each case of a bug. Cases whose step is proven overrule the others.
+func advice(group []Case) (all []bug.Advice) {
+	hasProof := slices.ContainsFunc(group, func(c Case) bool { return c.Test != bug.Unclear })
+	for _, c := range group {
+		switch {
+		case c.Test == bug.Unclear && (hasProof || c.Step == 0):
+		case c.ToDo == nil:
+			all = append(all, c.Identity().UsualAdvice())
+		default:
+			all = append(all, *c.ToDo)
+			all = append(all, c.MoreToDo...)
+		}
+	}
+	return all
+}
+
+// summary has the facts of a case and its rule, and says what the search could not show.
+func (c Case) summary() string {
+	sentences := []string{cmp.Or(c.Facts, "It shows as "+c.Cause+"."), c.Rule.Broken()}
+	note := func(when bool, words string) {
+		if when {
+			sentences = append(sentences, words)
+		}
+	}
+	note(c.Test == bug.Unclear && c.Step == 0, "We could not tell which step causes the harm.")
+	note(c.Test == bug.Unclear && c.Step != 0, "There may be other causes too.")
+	note(c.Harm == cause.NotShown, "We saw this only in the lock's key, and may have misread that.")
+	note(c.Unrepeated, "This test case was not repeated in new processes.")
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}
+
+func union[T cmp.Ordered](a, b []T) []T {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
+
+// takes says what leads to a bug. A search that was cut short has not removed the needless calls and faults.
+func (r *Report) takes(c Case) string {
+	if r.cutShort() == "" || c.Trigger.Words == bug.Nothing {
+		return c.Trigger.Words
+	}
+	return c.Trigger.Words + " (a simpler trigger may exist)"
+}
+
+// remedy says what the user can do. The code of a library by name is not theirs to change.
+func (r *Report) remedy(group []Case) string {
+	c := group[0]
+	isOwn := scenario.Lock{Command: r.Subject.Command}.Title() == ""
+	switch {
+	case c.Known != nil && c.Known.Remedy != "":
+		return strings.TrimSpace(c.Known.Remedy + " " + c.Trial)
+	case isOwn:
+		return bug.Join(advice(group), r.Subject.Server)
+	case c.Newer != "":
+		return "Search " + c.Newer + ", which may have a fix. If the bug shows there too, report it."
+	case c.Harm == cause.TwoHolders, c.Harm == cause.TwoLeaders, c.Harm == cause.LostHold:
+		return "We know no fix. Protect the data with a fence or a version check, and report the bug."
+	}
+	return "We know no fix. Report the bug."
+}
+
+// Title names the lock with the settings on which its bugs depend.
+func (r *Report) Title() string {
+	s := r.Subject
+	words := []string{cmp.Or(scenario.Lock{Command: s.Command}.Title(), s.Name), r.leaseWords()}
+	if s.Nodes > 1 {
+		words = append(words, counted(s.Nodes, "node"))
+	}
+	if s.Replica {
+		words = append(words, "a replica")
+	}
+	library, _ := libraries.OfCommand(s.Command) // the search has checked it
+	timeouts := "default timeouts"
+	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
+		if name != stepping.OwnTimeouts {
+			words = append(words, name+"="+library.Spell(name, redact.Settings(s.Command, s.Options)[name]))
+			timeouts = "otherwise defaults"
+		}
+	}
+	if s.Options[stepping.OwnTimeouts] != nil && r.ShortLease == 0 {
+		words = append(words, timeouts)
+	}
+	return strings.Join(words, ", ")
+}
+
+// nameTwins gives a folder of its own to each further bug with the same cause.
+func (r *Report) nameTwins() {
+	taken := map[string]bool{}
+	for _, c := range r.Faults() {
+		twin := ""
+		if taken[c.Cause] && c.Bug != "" {
+			twin = c.Cause + "-of-" + c.Bug
+		}
+		taken[c.Cause] = true
+		if i := r.find(c.pair()); c.Cause != "" {
+			r.Cases[i].Twin = twin
+		}
+	}
+}

@@ -1,0 +1,183 @@
+// Package answer words the result of a hammer. It judges nothing. Of, Review and Page have all that hammer says.
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/report/document"
+	"lockchaos/internal/report/versions"
+	"lockchaos/internal/text/duration"
+)
+
+// Of returns the answer for a terminal, where the end is what stays in sight. page is the path of the page.
+func Of(r *tally.Result, page string) document.Document {
+	t := tableOf(r)
+	return document.Document{Blocks: slices.Concat(
+		t.findings(page),
+		t.decision().blocks(),
+		one(document.Code{Label: "page", Text: page}),
+		one(document.Code{Label: "repeat", Text: r.Command}),
+		t.appendix(),
+	)}
+}
+
+// Review returns the answer for a pull request or a wiki, which are read from the top.
+func Review(r *tally.Result) document.Document {
+	t := tableOf(r)
+	return document.Document{Title: t.title(), Blocks: slices.Concat(
+		t.decision().blocks(),
+		t.findings(""),
+		one(document.Code{Label: "repeat", Text: r.Command}),
+		t.appendix(),
+	)}
+}
+
+// findings has the two tables, with what a reader needs to read them.
+func (t table) findings(page string) []document.Block {
+	return slices.Concat(
+		document.Paragraphs(document.Usual, heading(t.r)),
+		one(t.whatBreaks()),
+		aside(t.legend()),
+		t.remarks(page),
+		t.yearTable(),
+		t.yearTerms(),
+	)
+}
+
+// remarks has the limits of the first table, and the next steps.
+func (t table) remarks(page string) []document.Block {
+	return slices.Concat(
+		aside(slices.Concat(t.untested(true), t.inconclusive(), notes(t.r))...),
+		t.journal(),
+		one(document.List{Title: "Each cause has a file beside the page, for chaos replay:", Items: document.Items(t.files()...)}),
+		one(document.Code{Label: "shrink", Text: t.shrinkCommand(page)}),
+		aside(t.shortReach()),
+		t.onExplore(),
+	)
+}
+
+func (t table) appendix() []document.Block {
+	return slices.Concat(
+		folded(document.Comment, "These settings decide cells",
+			one(document.List{Items: document.Items(t.conditions()...)}), aside(strings.TrimPrefix(t.reach(), t.shortReach()))),
+		folded(document.Comment, "Settings and versions", one(document.List{Items: document.Items(t.settings()...)})),
+		folded(document.Full, "The sum of the year", t.yearSum()),
+		folded(document.Full, "What else the test shows",
+			document.Paragraphs(document.Usual, slices.Concat(t.onStuckFences(), t.onSettings(), t.onLostReleases(), t.untested(false), []string{firstIncident(t.r)})...),
+			one(t.grid("Longest outage", t.outages())),
+			one(t.grid("Porcupine: is it linearizable?", t.verdicts())),
+			t.eachWorker(),
+		),
+		folded(document.Full, "The words of the table", one(document.List{Items: document.Items(t.meanings()...)})),
+	)
+}
+
+func folded(from document.Depth, summary string, blocks ...[]document.Block) []document.Block {
+	return one(document.Details{From: from, Summary: summary, IsFolded: true, Blocks: slices.Concat(blocks...)})
+}
+
+func aside(texts ...string) []document.Block { return document.Paragraphs(document.Aside, texts...) }
+
+func one(b document.Block) []document.Block { return []document.Block{b} }
+
+func decided(texts ...string) []document.Block { return document.Paragraphs(document.Key, texts...) }
+
+func (t table) onExplore() (all []document.Block) {
+	for _, l := range t.locks {
+		if l.Explore != "" {
+			all = append(all, document.Code{Label: "next", Text: l.Explore})
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return append(document.Paragraphs(document.Usual, "explore finds far more bugs in the code of a lock than this test."), all...)
+}
+
+// decision says what is wrong, what follows from the table, and what to do. The page shows each part in its own place.
+type decision struct {
+	failures, warnings, accepted []document.Block
+	onLock, onYear               string
+}
+
+// decision gives no advice after an unfinished or inconclusive test.
+func (t table) decision() (d decision) {
+	failures, accepted := problems(t.r)
+	for _, words := range failures {
+		d.failures = append(d.failures, document.Paragraph{Text: words, Tone: bad})
+	}
+	d.failures = slices.Concat(d.failures, t.ends(), t.comebacks())
+	switch {
+	case !t.r.HasTries():
+		d.warnings = decided("An earlier release saved this test. It did not record whether the work went on, so it supports no advice. Repeat it.")
+	case t.r.Unfinished != "":
+		d.warnings = decided("The test did not finish (" + t.r.Unfinished + "), so it gives no advice.")
+	case t.r.IsInconclusive():
+		d.onLock = t.onLockAlone()
+		d.warnings = decided(t.onWrongGuards(), t.onNoFailover(), "The test is inconclusive, so it gives no advice.")
+	default:
+		d.onLock = joined(t.onLockAlone(), t.onGuards())
+		d.warnings = decided(t.onWrongGuards(), t.onNoFailover())
+		d.onYear = joined(t.choice(), t.forUnguardedWork())
+	}
+	if len(d.blocks()) == 0 {
+		d.warnings = decided("This test supports no conclusion.")
+	}
+	d.accepted = document.Paragraphs(document.Usual, accepted...)
+	return d
+}
+
+func (d decision) blocks() []document.Block {
+	return slices.Concat(d.failures, decided(d.onLock), d.warnings, decided(d.onYear), d.accepted)
+}
+
+// Decision returns the first sentences of the decision, for a list of several results.
+func Decision(r *tally.Result) string {
+	const enough = 400
+	words := ""
+	for _, b := range tableOf(r).decision().blocks() {
+		p, isProse := b.(document.Paragraph)
+		if !isProse || strings.HasSuffix(p.Text, ":") || len(words) > enough {
+			break
+		}
+		words = joined(words, p.Text)
+	}
+	return words
+}
+
+// settings has those of the workers, those of each lock, and the versions.
+func (t table) settings() []string {
+	s := t.r.Settings
+	all := []string{fmt.Sprintf("Lease %s, work %s, rest %s, seed %d. A refused worker tries again after about %s.",
+		duration.Exact(s.TTL), workOf(s), duration.Exact(s.Rest), s.Seed, duration.Exact(s.Retry))}
+	isNoted := func(sentence string) bool { return slices.Contains(notes(t.r), sentence) }
+	for _, l := range t.locks {
+		words := joined(slices.DeleteFunc(slices.Clone(l.Settings), isNoted)...)
+		if rest, hasSeries := strings.CutPrefix(words, l.Series+" "); hasSeries {
+			words = l.Name + " " + rest
+		}
+		if l.Machines > 1 {
+			words = joined(words, fmt.Sprintf("%s needs %d machines.", l.Name, l.Machines))
+		}
+		all = append(all, words)
+	}
+	return append(all, versions.Of(t.r.Machine, t.r.Started))
+}
+
+func (t table) method() []string {
+	faults := "A fault counts only if chaos has observed its effect. Toxiproxy, which is built into chaos, delays and cuts the connections of real servers. " +
+		"A stretched hold lasts up to 85 % of its lease. It does not count as work: separate tries measure each outage."
+	if t.r.Staging != nil {
+		faults = "chaos injected no fault. An overlap counts by what the clients told their workers."
+	}
+	return []string{
+		"Each worker takes the lock, checks its lease, reads, works, checks its lease again, writes, and releases the lock. Each lock has runs of its own for each guard, and all runs count.",
+		faults,
+		"Porcupine, a linearizability checker, judges whether one worker at a time had the lock, and whether the values that the workers saw are linearizable. " +
+			"A second oracle, which only sorts the holds, checks the same. A run in which the two disagree counts as an error.",
+		"A wrong write is one that undid the write of another worker, or broke a rule of the workload.",
+	}
+}

@@ -1,0 +1,310 @@
+package answer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"lockchaos/checker/oracle"
+	"lockchaos/checker/outage"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	remedies "lockchaos/internal/engine/remedy"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
+	"lockchaos/workloads/workload"
+)
+
+// This file has the sentences that follow from the table. It advises only what stayed right and kept working.
+
+func (t table) sound() []*tally.Lock {
+	return slices.DeleteFunc(slices.Clone(t.locks), func(l *tally.Lock) bool { return !t.r.IsSound(l) })
+}
+
+func names(locks []*tally.Lock, fits func(*tally.Lock) bool) (all []string) {
+	for _, l := range locks {
+		if fits(l) {
+			all = append(all, l.Name)
+		}
+	}
+	return all
+}
+
+func hadTwoHolders(l *tally.Lock) bool {
+	return slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.TwoHolders > 0 || row.Holders == oracle.AnswerIllegal })
+}
+
+func kindsOf(tries tally.Cell) []*plan.Kind {
+	return slices.DeleteFunc(append(slices.Clone(plan.Kinds()), tally.Failover, plan.Random), func(k *plan.Kind) bool {
+		return !slices.ContainsFunc(tries, func(t tally.Tries) bool { return t.Kind == k.Name })
+	})
+}
+
+// nouns lists the kinds of some tries.
+func nouns(tries tally.Cell) string {
+	var all []string
+	for _, k := range kindsOf(tries) {
+		all = append(all, tally.One(k.Noun))
+	}
+	return anyOf(all)
+}
+
+// nounsWithLease also names the lease of a kind that did not have the user's lease.
+func (t table) nounsWithLease(tries tally.Cell) string {
+	var all []string
+	for _, k := range kindsOf(tries) {
+		noun := tally.One(k.Noun)
+		if t.hasLongerLease(k) {
+			noun += " (tried with a lease of " + duration.Exact(t.r.Settings.LaggingTTL) + ")"
+		}
+		all = append(all, noun)
+	}
+	return anyOf(all)
+}
+
+func anyOf(all []string) string {
+	if len(all) > 2 { // a noun may have several words
+		all[len(all)-2] += ","
+	}
+	return plural.List(all, "or")
+}
+
+// onLockAlone names the locks that had two holders. For each other sound lock, it names the worst outage.
+func (t table) onLockAlone() string {
+	var sentences []string
+	if broken := names(t.locks, hadTwoHolders); broken != nil {
+		brokeEach := func(x tally.Try) bool {
+			holds := func(l *tally.Lock) bool {
+				return hadTwoHolders(l) && l.Cell(tally.KindNamed(x.Kind)).Worst() != tally.Broke
+			}
+			return !slices.ContainsFunc(t.locks, holds)
+		}
+		words := "Two workers had the lock with " + plural.List(broken, "and") + "."
+		first := t.locks[slices.IndexFunc(t.locks, hadTwoHolders)]
+		switch common := first.Tries().Where(brokeEach); {
+		case len(common) > 0 && len(broken) > 1 && len(broken) == len(t.locks):
+			words = "No lock prevented two holders after " + t.nounsWithLease(common) + "."
+		case len(common) > 0:
+			words = "With " + plural.List(broken, "and") + ", two workers had the lock after " + t.nounsWithLease(common) + "."
+		}
+		sentences = append(sentences, words)
+	}
+	for _, l := range t.sound() {
+		if !hadTwoHolders(l) {
+			sentences = append(sentences, fmt.Sprintf("With %s, one worker at a time had the lock%s.", l.Name, t.priceOf(t.lockTries(l))))
+		}
+	}
+	isSuspect := func(l *tally.Lock) bool { return !t.r.IsSound(l) && l.End() == nil } // ends has the others
+	if unsound := names(t.locks, isSuspect); unsound != nil {
+		sentences = append(sentences, "Because of the problems above, this test gives no reason to trust "+plural.List(unsound, "or")+".", t.nextStep())
+	}
+	return strings.Join(sentences, " ")
+}
+
+// nextStep asks for a fix only if the test has proven a defect.
+func (t table) nextStep() string {
+	switch code := t.r.Describe().ExitCode; {
+	case code == results.ExitUnexpected || code == results.ExitAvailability:
+		return "Fix them, and repeat the test."
+	case slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return row.Disturbed > 0 }):
+		return "This machine was busy: repeat the test on a quiet one."
+	}
+	return "The test proves no bug either."
+}
+
+func (t table) lockTries(l *tally.Lock) (all tally.Cell) {
+	for _, k := range append(t.r.Kinds(), tally.Failover) {
+		all = append(all, l.Cell(k)...)
+	}
+	return all
+}
+
+func (t table) priceOf(tries tally.Cell) string {
+	switch worst := tries.WorstWork(); worst {
+	case tally.Stuck, tally.Down, tally.Slow, tally.PartlyDown:
+		return fmt.Sprintf(", but the work %s after %s", t.whatTheWorkDid(tries), nouns(tries.WithWork(worst)))
+	case tally.Back:
+		return ", but workers had no service for up to " + duration.Seconds(tries.WithWork(worst).Longest())
+	}
+	return ""
+}
+
+// guardNoun says exactly what a guard checks.
+func (t table) guardNoun(row *tally.Row) string {
+	switch form := t.r.FormOf(row); {
+	case form.Relies != workload.Tokens:
+		return cmp.Or(form.Noun, "the guard "+row.Guard)
+	case form.Fence.Reads:
+		return "a fencing token that each read and each write checks"
+	}
+	return "a fencing token that only writes check (" + row.Guard + ")"
+}
+
+// rowsLike returns the rows of some locks that have the guard of a row.
+func rowsLike(like *tally.Row, locks []*tally.Lock) (all []*tally.Row) {
+	for _, l := range locks {
+		if i := slices.IndexFunc(l.Rows, func(row *tally.Row) bool { return row.Guard == like.Guard }); i >= 0 {
+			all = append(all, l.Rows[i])
+		}
+	}
+	return all
+}
+
+func locksIn(rows []*tally.Row) string {
+	var all []string
+	for _, row := range rows {
+		all = append(all, row.Lock)
+	}
+	return plural.List(all, "and")
+}
+
+// advised returns the rows of the best guard, or nil. It must have met two holders, and must never have been wrong or
+// stuck. A guard that needs no token comes first, because a server cannot lose what it relies on.
+func (t table) advised() (best []*tally.Row) {
+	for _, g := range t.guards() {
+		rows := slices.DeleteFunc(rowsLike(g, t.sound()), func(row *tally.Row) bool { return row.TwoHolders == 0 })
+		failed := slices.ContainsFunc(rowsLike(g, t.locks), func(row *tally.Row) bool {
+			return row.Wrong != nil || len(row.StuckFences()) > 0 || t.caughtUpByLuck(row)
+		})
+		form := t.r.FormOf(g)
+		isWeak := form.Relies == workload.Tokens && !form.Fence.Reads // it was only lucky
+		if g.Guarded && len(rows) > 0 && !failed && !isWeak && (best == nil || form.Relies == workload.Itself) {
+			best = rows
+		}
+	}
+	return best
+}
+
+// caughtUpByLuck reports whether a fence met tokens that had fallen, and did not get stuck. A counter that has been in
+// use for longer would not catch up.
+func (t table) caughtUpByLuck(row *tally.Row) bool {
+	hasFallen := row.Rightful > 0 || row.FallenTokens > 0
+	return t.r.FormOf(row).Relies == workload.Tokens && hasFallen && len(row.StuckFences()) == 0
+}
+
+func (t table) onGuards() string {
+	if rows := t.advised(); rows != nil {
+		locks := locksIn(rows)
+		if len(rows) > 1 && len(rows) == len(t.locks) {
+			locks = "each lock"
+		}
+		proof := " With " + locks + ", that guard kept the data right and never got stuck."
+		if hasCosts(t.r.Year) && len(rows) == len(t.locks) { // the table says so, and the year needs the room
+			proof = ""
+		}
+		return "Guard the data with " + t.guardNoun(rows[0]) + "." + proof + remedies.LimitsOf(rows[0].Guard)
+	}
+	hasGuard := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return t.r.FormOf(row).Relies == workload.Itself })
+	if !hasGuard && slices.ContainsFunc(t.sound(), hadTwoHolders) {
+		return "This test shows no guard that stays right and keeps working. To find one, leave out --guard."
+	}
+	return ""
+}
+
+// onWrongGuards has a sentence for each guard that let the data go wrong.
+func (t table) onWrongGuards() (words string) {
+	for _, g := range t.guards() {
+		wrong := slices.DeleteFunc(rowsLike(g, t.locks), func(row *tally.Row) bool { return !row.Guarded || row.Wrong == nil })
+		if len(wrong) > 0 {
+			words = joined(words, fmt.Sprintf("Do not rely on %s. With %s, it did not keep the %s right.", t.guardNoun(g), locksIn(wrong), dataName(t.r)))
+		}
+	}
+	return words
+}
+
+// onStuckFences has a paragraph for each guard that stayed right, but got stuck.
+func (t table) onStuckFences() (all []string) {
+	for _, g := range t.guards() {
+		rows := rowsLike(g, t.locks)
+		var stuck []*tally.Row
+		var after tally.Cell
+		for _, row := range rows {
+			if fences := row.StuckFences(); len(fences) > 0 {
+				stuck = append(stuck, row)
+				after = append(after, fences...)
+			}
+		}
+		if stuck != nil && !slices.ContainsFunc(rows, func(row *tally.Row) bool { return row.Wrong != nil }) {
+			all = append(all, fmt.Sprintf("The fencing token kept the %s right, but got stuck with %s: new tokens were too low, so the database refused every worker. "+
+				"That happened after %s. To repair it, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
+		}
+	}
+	return all
+}
+
+func (t table) whatTheWorkDid(tries tally.Cell) string {
+	switch worst := tries.WorstWork(); worst {
+	case tally.Slow:
+		return "was up to " + outage.Slowdown(tries.WithWork(worst).Sum().Slower)
+	case tally.Held:
+		return "had no outage"
+	case tally.Back:
+		return "was back within " + duration.Seconds(tries.WithWork(worst).Longest())
+	case tally.PartlyDown:
+		return fmt.Sprintf("was down for %d of %d workers", tries.WithWork(worst).Sum().WorkersDown, t.r.Settings.Workers)
+	default:
+		return "was " + t.outcomeCell(worst, tries.WithWork(worst)).Text
+	}
+}
+
+// onSettings names the setting of a client that made it wait for a silent server.
+func (t table) onSettings() (all []string) {
+	for _, l := range t.locks {
+		waited := t.lockTries(l).WithWork(tally.Down, tally.Slow).Where(func(x tally.Try) bool { return tally.KindNamed(x.Kind).Silences })
+		if len(waited) > 0 && l.AgainstSilence != "" {
+			all = append(all, fmt.Sprintf("%s %s during %s: %s", l.Name, t.whatTheWorkDid(waited), nouns(waited), l.OnSilence()))
+		}
+	}
+	return all
+}
+
+// untested gives each reason why tries are untested once, with its locks and faults. It has either the cells that are
+// untested as a whole, or the others.
+func (t table) untested(asAWhole bool) (all []string) {
+	locks := map[string][]string{}
+	for _, l := range t.locks {
+		faults := map[string][]string{}
+		for _, k := range t.r.Kinds() {
+			tries := l.Cell(k)
+			hasUntested := len(tries.With(tally.Untested)) > 0 || tries.Worst() == tally.Untested
+			if !t.r.HasTries() || !l.Applies(k) || !hasUntested || l.Unseen != nil || asAWhole != (tries.Worst() == tally.Untested) {
+				continue
+			}
+			faults[tries.Explain()] = append(faults[tries.Explain()], k.Name)
+		}
+		for why, names := range faults {
+			locks[why] = append(locks[why], l.Name+" ("+strings.Join(names, ", ")+")")
+		}
+	}
+	for _, why := range slices.Sorted(maps.Keys(locks)) {
+		all = append(all, fmt.Sprintf("Some tries with %s do not count: %s.", plural.List(locks[why], "and"), why))
+	}
+	return all
+}
+
+// shortReach leaves the room to a year, which names its own limits.
+func (t table) shortReach() string {
+	if hasCosts(t.r.Year) {
+		return ""
+	}
+	return t.reach()
+}
+
+// reach says what the table stands for.
+func (t table) reach() string {
+	s := t.r.Settings
+	switch {
+	case t.r.Staging != nil || !t.r.HasTries():
+		return "" // see notes
+	case t.r.IsRandom():
+		return t.randomReach()
+	case len(t.r.Kinds()) == 0 && s.Rest+s.MostWork > 0:
+		return "No fault was injected, so this does not prove safety. To find a race sooner, add --work 0s --rest 0s."
+	case len(t.r.Kinds()) == 0:
+		return "No fault was injected, so this does not prove safety."
+	}
+	return "Staged faults are no proof of safety. --faults random finds what nobody staged."
+}

@@ -1,0 +1,188 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/column"
+	"lockchaos/internal/history/tolerance"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
+)
+
+// This file has what a reader must know beside the table, before they compare two cells.
+
+// conditions lists each setting that decides a cell, with its stock value.
+func (t table) conditions() []string {
+	s := t.r.Settings
+	var all []string
+	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.OfHolder }) && t.r.HasTries() {
+		all = slices.Concat(t.byValue(downAfter), t.byValue(shortTimers), t.byValue(persistence), t.stretchedHold())
+	}
+	if t.r.IsRandom() {
+		all = slices.Concat(t.byValue(downAfter), t.byValue(t.rareFailovers), t.byValue(shortTimers), t.byValue(persistence))
+	}
+	if slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
+		all = append(all, `The row "replicas lag" was tried with a lease of `+duration.Exact(s.LaggingTTL)+". A lease that ends before the failover cannot break in that way.")
+	}
+	if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Cell(plan.LaggingCrash).Worst() == tally.Down }) {
+		all = append(all, `In the row "replicas lag", we first cut off all replicas. A lock that waits for a replica is then down, even before its master dies.`)
+	}
+	if s.MostWork > s.TTL {
+		all = append(all, "The --work can outlast the lease. Unless the lock renews it, that worker then works beside the next holder, without any fault. "+
+			"Our workers check their lease and skip the write, so the table does not count that.")
+	}
+	return slices.Concat(all, t.slowerWorkers(), t.byValue(t.slowerTry), []string{onAddedTokens(t.r)}, t.onBareMajorities())
+}
+
+// byValue joins the locks that have the same sentence. The sentence has a %s for their names, or is "".
+func (t table) byValue(sentence func(*tally.Lock) string) (all []string) {
+	for _, l := range t.locks {
+		same := names(t.locks, func(other *tally.Lock) bool { return sentence(other) == sentence(l) })
+		if sentence(l) == "" || same[0] != l.Name {
+			continue
+		}
+		if len(same) == len(t.locks) && len(same) > 1 {
+			same = []string{"each lock"}
+		}
+		all = append(all, fmt.Sprintf(sentence(l), plural.List(same, "and")))
+	}
+	return all
+}
+
+func (t table) clients() []string {
+	all := t.byValue(func(l *tally.Lock) string {
+		if strings.Contains(l.Name, l.Client) { // the client is unknown, or named already
+			return ""
+		}
+		return l.Client + " for %s"
+	})
+	if all == nil {
+		return nil
+	}
+	return []string{"Clients: " + strings.Join(all, "; ") + "."}
+}
+
+func downAfter(l *tally.Lock) string {
+	words := "Down-after is " + duration.Exact(l.DownAfter) + " for %s"
+	switch l.DownAfter {
+	case 0:
+		return ""
+	case column.StockDownAfter:
+		words += ", as in stock Redis. No failover is faster."
+	default:
+		words += " (stock: " + duration.Exact(column.StockDownAfter) + ")."
+	}
+	if l.DownAfter != column.StockDownAfter && !l.HasOwnSettings {
+		words += " Pass yours as --down-after."
+	}
+	return words
+}
+
+// rareFailovers is for random faults, whose mean length is at most three leases.
+func (t table) rareFailovers(l *tally.Lock) string {
+	if l.DownAfter <= 3*t.r.Settings.TTL {
+		return ""
+	}
+	return "With %s, most random faults end before the down-after, so they hide what a failover costs. Staged faults show that."
+}
+
+func shortTimers(l *tally.Lock) string {
+	if !l.HasShortTimers {
+		return ""
+	}
+	return "With %s, failover-timeout is 2 s (stock: 3 min), and TILT and polls are short. Stock outages can last minutes: add :stock to the lock."
+}
+
+func (t table) slowerWorkers() []string {
+	s := t.r.Settings
+	if s.WantedRetry == 0 {
+		return nil
+	}
+	words := fmt.Sprintf("A refused worker waits %s instead of %s, because ", duration.Seconds(max(s.Retry, s.Spacing)), duration.Exact(s.WantedRetry))
+	if s.Spacing > s.Retry {
+		return []string{words + "one round would not fit into a history."}
+	}
+	return []string{words + fmt.Sprintf("this machine cannot carry %d workers at that pace. With --on sim, they keep it.", s.Workers)}
+}
+
+func persistence(l *tally.Lock) string {
+	switch l.Persistence {
+	case cluster.PersistNone:
+		return "Persistence is none for %s (stock: snapshots). See --persistence."
+	case cluster.PersistSnapshots:
+		return "Persistence is snapshots for %s, as in stock Redis."
+	case cluster.PersistEverySec, cluster.PersistAlways:
+		return "Persistence is " + l.Persistence + " for %s (stock: snapshots)."
+	}
+	return ""
+}
+
+func (t table) slowerTry(l *tally.Lock) string {
+	if l.SlowerTry == 0 {
+		return ""
+	}
+	return "With %s, a try of redsync may take " + duration.Exact(l.SlowerTry) + " (stock: " + duration.Exact(t.r.Settings.TTL/20) + ")."
+}
+
+func (t table) stretchedHold() []string {
+	s := t.r.Settings
+	hold := plan.Times{TTL: s.TTL}.Hold()
+	length := duration.Exact(hold)
+	switch {
+	case s.LeastWork >= hold:
+		return nil
+	case s.MostWork > hold:
+		length = "at least " + length
+	}
+	words := fmt.Sprintf("To show two holders, we stretch one hold to %s (--work: %s).", length, workOf(s))
+	if t.r.Method < 3 {
+		return []string{words + " An earlier release counted that hold as work, so outages may be longer."}
+	}
+	return []string{words}
+}
+
+func workOf(s tally.Settings) string {
+	if s.LeastWork == s.MostWork {
+		return duration.Exact(s.MostWork)
+	}
+	return duration.Exact(s.LeastWork) + " to " + duration.Exact(s.MostWork)
+}
+
+// onBareMajorities says how often the condition of some rows holds by itself.
+func (t table) onBareMajorities() (all []string) {
+	for _, l := range t.locks {
+		var bare, grants int
+		for _, row := range l.Rows {
+			bare, grants = bare+row.Bare, grants+row.Won
+		}
+		if l.Voters > 0 && grants > 0 {
+			all = append(all, fmt.Sprintf("Without a fault, %d of %s of %s had a bare majority, %d of %d.", bare, plural.Count(grants, "holder"), l.Name, l.Voters/2+1, l.Voters))
+		}
+	}
+	return all
+}
+
+// onLostReleases explains an outage that is much longer than its failover.
+func (t table) onLostReleases() (all []string) {
+	for _, l := range t.locks {
+		var waited []tally.Tries
+		for _, k := range []*plan.Kind{plan.Crash, plan.ServerPause} {
+			x := l.Cell(k).WithWork(tally.Back).Sum()
+			isALease := (x.Longest - t.r.Settings.TTL).Abs() < time.Second+t.r.Settings.MostWork
+			if l.DownAfter > 0 && isALease && x.Unanswered > 0 && x.Longest-x.Unanswered > tolerance.LeastOutage(t.r.Settings.TTL) {
+				waited = append(waited, x)
+			}
+		}
+		if waited != nil {
+			all = append(all, fmt.Sprintf("With %s, the failover took %s. The workers then waited until %s, for the lease of a holder whose release had not reached the new master.",
+				l.Name, duration.Seconds(waited[0].Unanswered), duration.Seconds(waited[0].Longest)))
+		}
+	}
+	return all
+}

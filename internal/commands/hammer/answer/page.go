@@ -1,0 +1,204 @@
+package answer
+
+import (
+	"cmp"
+	_ "embed"
+	"fmt"
+	"html"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/document"
+	"lockchaos/internal/report/drawing"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/plural"
+)
+
+// This file lays out the page. Its first screen settles a review, and the rest is folded.
+
+//go:embed page.css
+var pageCSS string
+
+// Page returns the answer for a browser or a printer. It takes its evidence from the runs in dir, which may be "".
+func Page(r *tally.Result, dir string) document.Document {
+	t := tableOf(r)
+	d := t.decision()
+	pictures := slices.Concat(
+		panel("panel", "What does a year cost?", t.yearChart(), document.Paragraphs(document.Usual, d.onYear)),
+		t.bestPicture(dir, document.Paragraphs(document.Usual, d.onLock)),
+	)
+	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.legend()))
+	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + drawing.CalmCSS + pageCSS, Blocks: slices.Concat(
+		aside(heading(r)),
+		d.failures,
+		d.warnings,
+		panel("opening", "", panel("story", "", pictures), panel("breaks", "", breaks)),
+		d.accepted,
+		t.remarks(""),
+		t.yearTermsOrFold(),
+		folded(document.Page, "The whole test", t.plots()),
+		folded(document.Page, "The evidence for each cell", t.evidence(dir)),
+		t.appendix(),
+		folded(document.Page, "How this was measured", aside(t.method()...)),
+		one(document.Code{Label: "repeat", Text: r.Command}),
+	)}
+}
+
+func panel(class, heading string, blocks ...[]document.Block) []document.Block {
+	return one(document.Details{Class: class, Summary: heading, Blocks: slices.Concat(blocks...)})
+}
+
+// withMachines gives each lock its number of machines, unless the chart of the year has them.
+func (t table) withMachines(g document.Table) document.Table {
+	for i, l := range t.locks {
+		if l.Machines > 0 && !hasCosts(t.r.Year) {
+			g.Columns[i].Variant = plural.Count(l.Machines, "machine")
+		}
+	}
+	return g
+}
+
+// yearTermsOrFold leaves the reason for a missing year in sight.
+func (t table) yearTermsOrFold() []document.Block {
+	if !hasCosts(t.r.Year) {
+		return t.yearTerms()
+	}
+	return folded(document.Page, "The year in numbers, and what it assumes", t.yearTable(), t.yearTerms())
+}
+
+// title is the answer in one line.
+func (t table) title() string {
+	y, guard := t.r.Year, ""
+	if rows := t.advised(); rows != nil {
+		noun, _, _ := strings.Cut(t.guardNoun(rows[0]), " that ")
+		guard = "guard the data with " + noun
+	}
+	status, broken := t.r.Describe().Status(), names(t.locks, hadTwoHolders)
+	switch {
+	case status == results.Failed:
+		return "FAILED: " + t.worstFailure()
+	case t.r.Unfinished != "":
+		return "Inconclusive: the test did not finish"
+	case status != results.Passed:
+		return "Inconclusive: this test lacks evidence"
+	case y != nil && y.Take != "":
+		return "Take " + y.Take + ", and " + cmp.Or(guard, "guard the data")
+	case y != nil && len(y.Candidates()) > 0:
+		return "No measured lock fits a budget of " + rough(y.Budget.Minutes()) + " minutes without work a year"
+	case broken == nil && t.r.Staging != nil:
+		return "No two workers had the lock at once on your Redis"
+	case broken == nil && !t.hasFaults():
+		return "Without faults, one worker at a time had the lock"
+	case broken == nil:
+		return "These faults never gave the lock to two workers"
+	case guard != "" && t.r.HasTries():
+		return "A lock alone is not enough: " + guard
+	}
+	return "Two workers had the lock with " + plural.List(broken, "and")
+}
+
+func (t table) worstFailure() string {
+	for _, l := range t.locks {
+		if i := slices.IndexFunc(l.Mistakes(), func(m tally.Mistake) bool { return !t.r.Accepts(m) }); i >= 0 {
+			return l.Name + " has the bug " + l.Mistakes()[i].Name
+		}
+	}
+	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Guarded && row.Wrong != nil }); locks != nil {
+		return "the data went wrong despite a guard, with " + plural.List(locks, "and")
+	}
+	return "the work did not recover"
+}
+
+// bestPicture shows the incident that matters most, or else the whole test of the first lock.
+func (t table) bestPicture(dir string, conclusion []document.Block) []document.Block {
+	var all []candidate
+	for _, l := range t.locks {
+		for _, row := range l.Rows {
+			for _, x := range row.Examples {
+				all = append(all, candidate{Incident: x, row: row, isFailure: t.isFailure(l, row, x), isTaken: t.r.Year != nil && t.r.Year.Take == l.Name})
+			}
+		}
+	}
+	if all == nil {
+		return panel("panel", "How did the work go on?", one(t.plot(t.locks[0], halfWide)), aside(plotKey(t.r)), conclusion)
+	}
+	best := slices.MaxFunc(all, func(a, b candidate) int { return slices.Compare(a.rank(), b.rank()) })
+	question := "Why is a lock alone not enough?"
+	if best.isFailure || best.Lost == 0 {
+		question = "How did two workers get the lock?"
+	}
+	figure := timeline(t.r, (&witness{table: t, dir: dir}).ofIncident(&best.Incident))
+	figure.Caption = joined(nameOf(best.row)+": "+best.Story, figure.Caption)
+	return panel("panel", question, one(figure), conclusion)
+}
+
+// candidate is an incident that the first screen could show.
+type candidate struct {
+	tally.Incident
+	row       *tally.Row
+	isFailure bool
+	isTaken   bool // the year has chosen its lock
+}
+
+func (t table) isFailure(l *tally.Lock, row *tally.Row, x tally.Incident) bool {
+	isDespiteGuard := row.Guarded && x.Lost > 0
+	return isDespiteGuard || x.Kind == tally.NoFault.Name && !t.r.IsSound(l)
+}
+
+// rank puts a failure first, and then a paused holder that loses many updates with the lock to take.
+func (c candidate) rank() []int64 {
+	points := map[bool]int64{true: 1}
+	isPause := c.Kind == plan.Pause.Name || c.Kind == tally.PausedHolder.Name
+	return []int64{points[c.isFailure], points[c.Lost > 0], points[isPause], points[c.isTaken], c.Lost}
+}
+
+// yearChart has a bar for the minutes without work of each lock, and a line for the budget.
+func (t table) yearChart() []document.Block {
+	y := t.r.Year
+	if !hasCosts(y) {
+		return nil
+	}
+	most := 1.15 * y.Budget.Minutes()
+	for _, col := range y.Columns {
+		most = min(max(most, 1.02*col.Without.Mean), 3*y.Budget.Minutes()) // a longer bar would make the others too small
+	}
+	percent := func(minutes float64) float64 { return 100 * min(1, minutes/max(most, 1e-9)) }
+	chart := fmt.Sprintf(`<div class="year" style="--budget:%.1f%%"><div><small>minutes without work</small><span class="budget"><b>budget: %s min</b></span></div>`,
+		percent(y.Budget.Minutes()), rough(y.Budget.Minutes()))
+	for _, col := range y.Columns {
+		tone, minutes, verdict := t.yearVerdict(col)
+		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track"><i style="width:%.1f%%"></i></span><span><b>%s</b> <small>%s</small></span></div>`,
+			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), percent(col.Without.Mean), minutes, verdict)
+	}
+	caption := "The fewest machines within the budget win. " + yearSettings(y) + " We assume how often machines fail"
+	if a := y.AssumptionOf(year.Cost{Fault: year.Death.Name}); a.Rate > 0 {
+		caption += ", such as " + withLength(a) + " a year"
+	}
+	caption += "."
+	if slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.IsRecipe }) {
+		caption += " Our recipe gives redsync circuit breakers."
+	}
+	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
+}
+
+func (t table) yearVerdict(col year.Column) (tone document.Tone, minutes, verdict string) {
+	y := t.r.Year
+	minutes = amount(col.Without) + " min"
+	switch {
+	case col.Unmeasured != "":
+		return unclear, "", notMeasured
+	case col.IsSuspect || t.r.IsInconclusive():
+		return unclear, minutes, "left out"
+	case col.Name == y.Take:
+		return good, minutes, "✓ take this"
+	case !y.Fits(col):
+		return costly, minutes, "over budget"
+	case col.Slow.Mean >= 1:
+		return "", minutes, "+ " + amount(col.Slow) + " min slow"
+	}
+	return "", minutes, ""
+}

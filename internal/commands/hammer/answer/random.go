@@ -1,0 +1,132 @@
+package answer
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/program"
+)
+
+// This file has the parts of the answer that only random faults have.
+
+// randomTime says how long each lock was tested, and how often its machines failed.
+func randomTime(r *tally.Result) string {
+	s := r.Settings
+	length := duration.Exact((time.Duration(r.Rounds) * s.RoundLength).Round(time.Second))
+	words := fmt.Sprintf("%s of random faults for each lock and guard, in %s, lease %s.", length, plural.Count(r.Rounds, "round"), duration.Exact(s.TTL))
+	if x := tally.StatisticsOf(r.Rows...); x.Drawn > 0 {
+		words += fmt.Sprintf(" Each machine fails about every %.0f s.", max(1, x.MachineTime.Seconds()/float64(x.Drawn)))
+	}
+	if r.Shard != nil {
+		words += fmt.Sprintf(" This is only shard %s: chaos merge gives the answer of all shards.", r.Shard)
+	}
+	return words
+}
+
+// causes has a line for each cause that any lock had.
+func (t table) causes() (all []line) {
+	for _, k := range tally.Causes() {
+		if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Incidents(k.Name) > 0 }) {
+			all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell { return causeCell(l, k).about(k) }))
+		}
+	}
+	if all == nil {
+		all = append(all, t.line(1, "for any cause", noneCell))
+	}
+	return all
+}
+
+// eachCause counts the incidents of every cause, also of one that no lock had.
+func (t table) eachCause() (all []line) {
+	for _, k := range tally.Causes() {
+		all = append(all, t.line(0, "two holders: "+k.Row, func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)).about(k) }))
+	}
+	return all
+}
+
+func causeCell(l *tally.Lock, k *plan.Kind) cell {
+	n := l.Incidents(k.Name)
+	switch {
+	case n > 0:
+		return cell{Text: fmt.Sprint(n), Tone: bad}
+	case !l.Applies(k):
+		return cell{Text: notApplicable}
+	}
+	return noneCell(l)
+}
+
+// noneCell has no colour, because chance proves no safety.
+func noneCell(l *tally.Lock) cell {
+	if !slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return !row.HasTooFewFaults() }) {
+		return untestedCell
+	}
+	return cell{Text: "none"}
+}
+
+func (t table) randomMeasures() []line {
+	return []line{
+		t.line(0, "Faults that took effect", func(l *tally.Lock) cell { return cell{Text: fmt.Sprint(tally.StatisticsOf(l.Rows...).Faults)} }),
+	}
+}
+
+// inconclusive counts the runs with a gap, if they are too few to make the test inconclusive.
+func (t table) inconclusive() (all []string) {
+	for _, row := range t.r.Rows {
+		if row.Gap != nil && !row.HasGap() {
+			all = append(all, fmt.Sprintf("%s: %d of %d runs prove less than the others. In the first, %s.", nameOf(row), tally.StatisticsOf(row).Inconclusive, row.Runs, row.Gap.Words))
+		}
+	}
+	return all
+}
+
+// files lists the failure file of each cause and of each bug.
+func (t table) files() (all []string) {
+	for _, l := range t.locks {
+		var files []string
+		for _, e := range l.Rows[0].Evidence {
+			if e.File != "" {
+				files = append(files, e.File)
+			}
+			if e.Unsaved != "" {
+				all = append(all, fmt.Sprintf("%s has no file for %s: %s. Its run is %s.", l.Name, e.Kind, e.Unsaved, e.Run))
+			}
+		}
+		if files != nil {
+			all = append(all, strings.Join(files, ", "))
+		}
+	}
+	return all
+}
+
+// shrinkCommand returns the command that shrinks the first file with a whole simulated round, or "".
+func (t table) shrinkCommand(page string) string {
+	for _, l := range t.locks {
+		for _, e := range l.Rows[0].Evidence {
+			if e.File != "" && e.Fewest == nil && t.r.World == scenario.Simulation {
+				return program.Name() + " shrink " + program.Quote(filepath.Join(filepath.Dir(page), e.File))
+			}
+		}
+	}
+	return ""
+}
+
+func (t table) randomReach() string {
+	const fewestRounds = 10
+	if slices.ContainsFunc(t.r.Rows, (*tally.Row).HasTooFewFaults) {
+		return ""
+	}
+	words := "These faults are far more frequent than in production, which exaggerates the causes that need several. Half of the pauses begin just before a write. " +
+		`So no number here is a rate for production, and "none" is no proof of safety.`
+	if t.r.Rounds < fewestRounds {
+		words += " Each round has only a few kinds of fault, so a test this short can miss whole kinds: use a longer --for."
+	}
+	return words
+}

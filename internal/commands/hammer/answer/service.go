@@ -1,0 +1,199 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/program"
+)
+
+// This file words the failovers behind one address.
+
+func (t table) moves() []*plan.Kind {
+	return slices.DeleteFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.Moves })
+}
+
+// service has the shortest and the longest time for which a worker had no service.
+func (t table) service() (all []line) {
+	for _, k := range t.moves() {
+		all = append(all, t.line(1, k.Row, func(l *tally.Lock) cell {
+			if !l.Applies(k) {
+				return cell{Text: notApplicable}
+			}
+			return serviceCell(l.Service(k)).about(k)
+		}))
+	}
+	if all == nil {
+		return nil
+	}
+	return append([]line{{Label: "Each worker was without service for"}}, all...)
+}
+
+func serviceCell(s *tally.Service) cell {
+	switch {
+	case s == nil:
+		return cell{Text: noAnswer, Tone: unclear}
+	case s.Never == s.Workers:
+		return cell{Text: "never back", Tone: bad}
+	case s.Never > 0:
+		return cell{Text: fmt.Sprintf("%d never back", s.Never), Tone: bad}
+	}
+	return cell{Text: between(s.Least, s.Most)}
+}
+
+func between(least, most time.Duration) string {
+	if duration.Seconds(least) == duration.Seconds(most) {
+		return duration.Seconds(most)
+	}
+	return fmt.Sprintf("%.1f to %s", least.Seconds(), duration.Seconds(most))
+}
+
+// comebacks has a paragraph for each failover that kept workers away: what happened, and what fixes it.
+func (t table) comebacks() (all []document.Block) {
+	for _, l := range t.locks {
+		for _, k := range t.moves() {
+			if s := l.Service(k); s.NeedsRemedy() {
+				all = slices.Concat(all, decided(t.happened(l, k, s)), remedy(l.Remedy(k), k, s))
+			}
+		}
+	}
+	return all
+}
+
+func (t table) happened(l *tally.Lock, k *plan.Kind, s *tally.Service) string {
+	words := l.Name + ", " + k.Row + ": "
+	if s.Never == 0 {
+		return words + "a worker was without service for " + duration.Seconds(s.Most) + "."
+	}
+	first := s.Stranded()[0]
+	words += fmt.Sprintf("%d of %d workers never recovered. We waited %.0f s. %s", s.Never, s.Workers, first.Length.Seconds(), said(first))
+	if slices.Contains(t.r.Accept, tally.NeverBack) {
+		words += " You have accepted that."
+	}
+	return words
+}
+
+// longestError is the most characters that an answer quotes from a client or a server.
+const longestError = 160
+
+func said(a tally.Absence) string {
+	return strings.TrimSuffix(clean.Line(a.Error, longestError), ".") + "."
+}
+
+func remedy(m *tally.Remedy, k *plan.Kind, without *tally.Service) []document.Block {
+	setting := func(words string) []document.Block { return append(decided(words), document.Code{Text: m.Code}) }
+	switch {
+	case m == nil && without.Never == 0:
+		return nil
+	case m == nil:
+		return decided(needs(k))
+	case m.Code == "":
+		return decided(fmt.Sprintf("%s has no setting against this. %s.", m.Client, m.Otherwise))
+	case m.NotRun:
+		return append(setting(untriedSetting(m)), decided(price(m))...)
+	case m.Untested:
+		return append(setting(m.Client+" has a setting against this, but its run did not finish, so it is untested:"), decided(price(m))...)
+	case !m.Works(without):
+		return decided(fmt.Sprintf("A run with the setting of %s against this did not help. Your version may lack it. %s", m.Client, needs(k)))
+	}
+	proof := fmt.Sprintf("In a run with it, each worker was back after %s. %s To try it with all faults:", between(m.With.Least, m.With.Most), price(m))
+	return slices.Concat(setting("To fix it, give "+m.Client+" this setting:"), decided(proof), []document.Block{document.Code{Text: "--locks " + program.Quote(m.Lock)}})
+}
+
+func untriedSetting(m *tally.Remedy) string {
+	if m.Guessed {
+		return fmt.Sprintf("If your lock uses %s, add this setting and repeat the test. For other clients, see docs/managed.md.", m.Client)
+	}
+	return fmt.Sprintf("Give %s this setting, and repeat the test:", m.Client)
+}
+
+func price(m *tally.Remedy) string { return strings.Join(append([]string{m.Price}, m.Caveats...), " ") }
+
+// needs says what any client must do, or returns "".
+func needs(k *plan.Kind) string {
+	switch k {
+	case plan.Demoted:
+		return "A client recovers only if it closes a connection that answers READONLY."
+	case plan.Silent:
+		return "A client recovers only if each command has a timeout, after which it closes the connection."
+	case plan.Dropped:
+		return "A client recovers only if it connects again, and loads its scripts again."
+	}
+	return ""
+}
+
+// allWorkers explains why a lock has more workers than the heading says.
+func (t table) allWorkers() []string {
+	runs := len(t.locks[0].Rows)
+	if runs == 1 {
+		return nil
+	}
+	return []string{fmt.Sprintf("Each guard has a run of its own, so a lock has %d workers in all.", runs*t.r.Settings.Workers)}
+}
+
+// addressNotes says what the runs behind one address stand for.
+func (t table) addressNotes() (all []string) {
+	if len(t.moves()) == 0 {
+		return nil
+	}
+	all = t.allWorkers()
+	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.OurClient && row.Service != nil }); locks != nil {
+		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours: "+
+			"--locks redis-py@8.2.1:nodes=managed. %s list names the libraries.", plural.List(locks, "and"), program.Name()))
+	}
+	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Lags }); locks != nil {
+		all = append(all, "In the failovers of "+plural.List(locks, "and")+", the replica lacked the latest writes. For one that has them, give the lock the setting lag=false.")
+	}
+	const documentedGap = 15 * time.Second
+	isShort := func(l *tally.Lock) bool { return l.AddressGap > 0 && l.AddressGap < documentedGap }
+	if i := slices.IndexFunc(t.locks, isShort); i >= 0 && slices.Contains(t.moves(), plan.Dropped) {
+		all = append(all, fmt.Sprintf("After dropped connections, the address led nowhere for only %s. Google documents 15 to 30 s for Memorystore. "+
+			"To test such an outage, use --locks %s.", duration.Exact(t.locks[i].AddressGap), program.Quote(t.locks[i].WithLongGap)))
+	}
+	outlastsLease := func(l *tally.Lock) bool { return l.AddressGap >= t.r.Settings.TTL }
+	if i := slices.IndexFunc(t.locks, outlastsLease); i >= 0 && slices.Contains(t.moves(), plan.Dropped) {
+		all = append(all, fmt.Sprintf("After dropped connections, the lease ended during the gap of %s, so this test cannot show a lost lock. "+
+			"If your own lease is longer than the gap, pass it as --ttl.", duration.Exact(t.locks[i].AddressGap)))
+	}
+	if slices.ContainsFunc(t.r.Kinds(), func(k *plan.Kind) bool { return !k.Moves && !k.AppliesTo(plan.Target{OneAddress: true}) }) {
+		all = append(all, "Behind one address, a server that dies, hangs or is cut off causes a failover. So those rows say n/a.")
+	}
+	return append(all, "These servers imitate a managed Redis. No vendor's service was tested.")
+}
+
+// eachWorker has the time without service of each worker, in a table for each run behind one address.
+func (t table) eachWorker() (all []document.Block) {
+	for _, row := range t.r.Rows {
+		one := document.Table{Groups: make([][]document.Row, 1)}
+		for _, k := range t.moves() {
+			s := row.Service[k.Name]
+			if s == nil {
+				continue
+			}
+			l := document.Row{Label: k.Row}
+			one.Columns = nil
+			for _, a := range s.Each {
+				c := absenceCell(a)
+				one.Columns, l.Cells = append(one.Columns, document.Column{Name: a.Worker}), append(l.Cells, document.Cell{Text: c.Text, Tone: c.Tone})
+			}
+			one.Groups[0] = append(one.Groups[0], l)
+		}
+		all = append(all, document.Details{Summary: "The time without service of each worker: " + nameOf(row), IsFolded: true, Blocks: []document.Block{one}})
+	}
+	return all
+}
+
+func absenceCell(a tally.Absence) cell {
+	if a.Never {
+		return cell{Text: "never back", Tone: bad}
+	}
+	return cell{Text: duration.Seconds(a.Length)}
+}

@@ -1,0 +1,375 @@
+package answer
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"lockchaos/checker/oracle"
+	"lockchaos/checker/outage"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
+)
+
+// line is one line of the table. A heading has no cells.
+type line struct {
+	Depth int
+	Label string
+	Cells []cell // one for each lock
+}
+
+type cell struct {
+	Text  string
+	Count string // how many tries Text stands for, if that is not all
+	Tone  document.Tone
+	// A cell with evidence has the kind of its tries or incidents, or the row of its guard.
+	kind *plan.Kind
+	row  *tally.Row
+}
+
+const (
+	good    = document.Good
+	costly  = document.Costly
+	bad     = document.Bad
+	unclear = document.Unclear
+)
+
+// about gives a cell the evidence of a kind.
+func (c cell) about(k *plan.Kind) cell {
+	if c.Text != notApplicable {
+		c.kind = k
+	}
+	return c
+}
+
+const (
+	notApplicable = "n/a"
+	absent        = "-"
+	noAnswer      = "unknown"
+)
+
+// table has the lines of an answer, in blocks.
+type table struct {
+	r     *tally.Result
+	locks []*tally.Lock
+	// running is nil unless the test still runs.
+	running *Progress
+}
+
+func tableOf(r *tally.Result) table { return table{r: r, locks: r.Locks()} }
+
+// whatBreaks is the first part of the answer.
+func (t table) whatBreaks() document.Table { return t.grid(t.corner(), t.blocks()...) }
+
+func (t table) blocks() [][]line {
+	if t.r.IsRandom() {
+		return [][]line{t.causes(), t.data(), t.randomMeasures()}
+	}
+	all := [][]line{t.faults(), t.service(), t.data(), t.measures()}
+	return slices.DeleteFunc(all, func(block []line) bool { return block == nil })
+}
+
+// corner stands above the labels of the first block. It has the number of tries if all kinds of fault had the same.
+func (t table) corner() string {
+	if t.r.IsRandom() {
+		return "Two holders, by cause"
+	}
+	var counts []int
+	for _, l := range t.locks {
+		for _, k := range t.r.Kinds() {
+			if l.Applies(k) {
+				counts = append(counts, l.Tries().Where(func(x tally.Try) bool { return x.Kind == k.Name && x.SeeksTwoHolders() }).N())
+			}
+		}
+	}
+	if counts == nil || t.r.Staging != nil || slices.Min(counts) != slices.Max(counts) || counts[0] == 0 {
+		return "What happened"
+	}
+	return "What happened in " + plural.Either(counts[0], "try", "tries")
+}
+
+func (t table) line(depth int, label string, of func(*tally.Lock) cell) line {
+	l := line{Depth: depth, Label: label}
+	for _, lock := range t.locks {
+		if lock.HasRun() || t.running != nil {
+			l.Cells = append(l.Cells, of(lock))
+		} else {
+			l.Cells = append(l.Cells, untestedCell)
+		}
+	}
+	return l
+}
+
+var untestedCell = cell{Text: string(tally.Untested), Tone: unclear}
+
+// kindLines has a line for each kind of fault. If the number of the holder's servers matters, the line names it.
+func (t table) kindLines(of func(*tally.Lock, *plan.Kind) cell) (all []line) {
+	kinds := t.r.Kinds()
+	hasVotes := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Voters > 0 })
+	add := func(depth int, label string, k *plan.Kind) {
+		all = append(all, t.line(depth, label, func(l *tally.Lock) cell { return of(l, k) }))
+	}
+	for i, k := range kinds {
+		switch {
+		case hasVotes && k.WithBareMajority() != nil:
+			all = append(all, line{Depth: 1, Label: k.Row})
+			add(2, "holder has all servers", k)
+		case hasVotes && i > 0 && kinds[i-1].WithBareMajority() == k:
+			add(2, "holder has a bare majority", k)
+		default:
+			add(1, k.Row, k)
+		}
+	}
+	return all
+}
+
+// faults has the outcome of each kind of fault, and then the overlaps that no fault explains.
+func (t table) faults() (all []line) {
+	kinds := t.r.Kinds()
+	all = t.kindLines(func(l *tally.Lock, k *plan.Kind) cell { return t.faultCell(l, k).about(k) })
+	if t.r.Staging != nil && t.r.HasTries() {
+		all = append(all, t.line(1, tally.Failover.Row, t.failoverCell))
+	}
+	var unplanned []line
+	for _, k := range tally.Unplanned() {
+		happened := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Incidents(k.Name) > 0 })
+		isAlwaysShown := k == tally.NoFault && len(kinds) == 0
+		if t.r.Staging != nil {
+			isAlwaysShown = k == tally.Unseen
+		}
+		if happened || isAlwaysShown {
+			unplanned = append(unplanned, t.line(2, t.rowOf(k), func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)).about(k) }))
+		}
+	}
+	if unplanned != nil {
+		all = append(all, line{Depth: 1, Label: "two holders, no injected fault:"})
+	}
+	return append(all, unplanned...)
+}
+
+// rowOf names a kind of incident without a fault. A result without Method did not tell them apart.
+func (t table) rowOf(k *plan.Kind) string {
+	if t.r.Method == 0 {
+		return "for any reason"
+	}
+	return k.Row
+}
+
+// faultCell shows the worst outcome, and its count unless all tries had it.
+func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
+	if !l.Applies(k) {
+		return cell{Text: notApplicable}
+	}
+	if !t.r.HasTries() {
+		rate := l.Rate(k)
+		return cell{Text: fmt.Sprintf("broke %d of %d", rate.N, rate.Of), Tone: map[bool]document.Tone{true: bad}[rate.N > 0]}
+	}
+	worst := l.Cell(k).Worst()
+	tries := l.Cell(k).Deciding(worst)
+	c := t.outcomeCell(worst, tries.With(worst))
+	count := fmt.Sprintf("%d of %d", tries.With(worst).N(), tries.N())
+	switch work := l.Cell(k).WorstWork(); {
+	case k == plan.LaggingCrash && t.needsLongerLease(l) && (work == tally.Down || work == tally.Stuck):
+		return t.outcomeCell(work, nil)
+	case k == plan.LaggingCrash && t.needsLongerLease(l):
+		return cell{Text: t.notAtLease()}
+	case worst == tally.Broke && t.hasLongerLease(k):
+		c.Text = "broke at " + duration.Exact(t.r.Settings.LaggingTTL)
+	case worst == tally.Broke:
+		c.Text += " " + count
+	case worst != tally.Untested && tries.With(worst).N() < tries.N():
+		c.Count = "(" + count + ")"
+	}
+	return c
+}
+
+// hasLongerLease reports whether a fault was tried with a longer lease than the user's.
+func (t table) hasLongerLease(k *plan.Kind) bool {
+	return k == plan.LaggingCrash && t.r.Settings.LaggingTTL != t.r.Settings.TTL
+}
+
+// needsLongerLease reports whether lagging replicas broke a lock, but the user's lease ends before a failover.
+func (t table) needsLongerLease(l *tally.Lock) bool {
+	k := plan.LaggingCrash
+	return t.hasLongerLease(k) && l.Cell(k).Worst() == tally.Broke && t.r.Settings.TTL <= l.DownAfter
+}
+
+func (t table) notAtLease() string { return "not at " + duration.Exact(t.r.Settings.TTL) }
+
+// outcomeCell takes the tries with that outcome.
+func (t table) outcomeCell(o tally.Outcome, tries tally.Cell) cell {
+	switch sum := tries.Sum(); o {
+	case tally.Held:
+		return cell{Text: string(o), Tone: good}
+	case tally.Back:
+		return cell{Text: "back in " + duration.Seconds(sum.Longest)}
+	case tally.PartlyDown:
+		return cell{Text: fmt.Sprintf("%d of %d down", sum.WorkersDown, t.r.Settings.Workers), Tone: costly}
+	case tally.Slow:
+		return cell{Text: outage.Slowdown(sum.Slower), Tone: costly}
+	case tally.Down:
+		return cell{Text: string(o), Tone: costly}
+	case tally.Untested:
+		return untestedCell
+	}
+	return cell{Text: string(o), Tone: bad}
+}
+
+func timesCell(n int) cell {
+	if n == 0 {
+		return cell{Text: "never"}
+	}
+	return cell{Text: plural.Count(n, "time"), Tone: bad}
+}
+
+// guards returns one row for each guard that any lock had.
+func (t table) guards() (all []*tally.Row) {
+	for _, row := range t.r.Rows {
+		if !slices.ContainsFunc(all, func(other *tally.Row) bool { return other.Label == row.Label }) {
+			all = append(all, row)
+		}
+	}
+	return all
+}
+
+// guardLine returns a line about the runs with the same guard as a row.
+func (t table) guardLine(depth int, label string, like *tally.Row, of func(*tally.Row) cell) line {
+	return t.line(depth, label, func(l *tally.Lock) cell {
+		for _, row := range l.Rows {
+			switch {
+			case row.Label != like.Label:
+			case row.Runs == 0:
+				return untestedCell
+			default:
+				return of(row)
+			}
+		}
+		return cell{Text: absent}
+	})
+}
+
+// withGuard ends a label, as in "Increments with a fencing token".
+func withGuard(row *tally.Row) string {
+	known := map[string]string{"unfenced": "with the lock alone", "fenced": "with a fencing token", "version": "with a version number"}
+	return cmp.Or(known[row.Label], "with the guard "+row.Label)
+}
+
+// data says for each guard whether the data stayed right, and whether the work kept going.
+func (t table) data() []line {
+	all := []line{{Label: "Did the " + dataName(t.r) + " stay right?"}}
+	for _, g := range t.guards() {
+		all = append(all, t.guardLine(1, withGuard(g), g, func(row *tally.Row) cell {
+			c := t.dataCell(row)
+			c.row = row
+			return c
+		}))
+	}
+	return all
+}
+
+func (t table) dataCell(row *tally.Row) cell {
+	tries := tally.Cell(row.Tries)
+	lacksEvidence := row.HasGap() || row.Unseen != nil || row.Error != nil || row.Added == 0 || row.Data != oracle.AnswerOK || len(tries) > 0 && tries.Worst() == tally.Untested
+	switch {
+	case row.WrongWrites > 0 && !t.hasFaults():
+		return cell{Text: fmt.Sprint(row.WrongWrites, " wrong"), Tone: bad}
+	case row.WrongWrites > 0 || row.Wrong != nil:
+		return cell{Text: "no", Tone: bad}
+	case lacksEvidence:
+		return untestedCell
+	case row.IsStuck():
+		return cell{Text: "yes, stuck", Tone: costly}
+	case !row.Guarded && row.TwoHolders > 0:
+		return cell{Text: "by luck", Tone: unclear}
+	}
+	return cell{Text: "yes", Tone: good}
+}
+
+// hasFaults is set if the counts of writes mostly measure for how long we left a fault on.
+func (t table) hasFaults() bool { return len(t.r.Kinds()) > 0 || t.r.IsRandom() }
+
+// measures has the numbers that compare locks. With faults, the cells have the outages.
+func (t table) measures() []line {
+	if t.hasFaults() && t.r.HasTries() {
+		return nil
+	}
+	return []line{t.line(0, "Longest outage", t.outageCell), t.speed()}
+}
+
+func (t table) speed() line {
+	return t.guardLine(0, capital(writes(t.r))+" a second", t.guards()[0], speedCell)
+}
+
+// outageCell includes the tries that broke, and the times between the faults.
+func (t table) outageCell(l *tally.Lock) cell {
+	tries := t.lockTries(l)
+	if slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil && row.Outage.Length > 2*t.r.Settings.TTL }) {
+		return t.outcomeCell(tally.Stuck, nil)
+	}
+	if worst := tries.WorstWork(); worst == tally.Stuck || worst == tally.Down {
+		return t.outcomeCell(worst, nil)
+	}
+	return cell{Text: duration.Seconds(max(l.Outage(), tries.WithWork(tally.Back, tally.Held).Longest()))}
+}
+
+func speedCell(row *tally.Row) cell {
+	rate, digits := float64(row.Added)/max(row.Worked.Seconds(), 0.001), 0
+	if rate < 10 {
+		digits = 1
+	}
+	return cell{Text: strconv.FormatFloat(rate, 'f', digits, 64)}
+}
+
+// verdicts has only the answers of Porcupine.
+func (t table) verdicts() []line {
+	all := []line{
+		t.line(1, "the lock: one holder at a time", holdersCell),
+	}
+	for _, g := range t.guards() {
+		all = append(all, t.guardLine(1, "the "+dataName(t.r)+" "+withGuard(g), g, func(row *tally.Row) cell { return verdictCell(row.Data, row.Added) }))
+	}
+	return all
+}
+
+func holdersCell(l *tally.Lock) cell {
+	answer, added := "", int64(0)
+	for _, row := range l.Rows {
+		answer, added = tally.Worse(answer, row.Holders), added+row.Added
+	}
+	return verdictCell(answer, added)
+}
+
+func verdictCell(answer string, writes int64) cell {
+	switch {
+	case answer == oracle.AnswerIllegal:
+		return cell{Text: "no", Tone: bad}
+	case answer == oracle.AnswerOK && writes > 0:
+		return cell{Text: "yes", Tone: good}
+	}
+	return cell{Text: noAnswer, Tone: unclear}
+}
+
+// outages has the longest time without work for each kind of fault, also if it broke the lock.
+func (t table) outages() []line {
+	if !t.r.HasTries() || t.r.IsRandom() {
+		return nil
+	}
+	return t.kindLines(func(l *tally.Lock, k *plan.Kind) cell {
+		worst := l.Cell(k).WorstWork()
+		tries := l.Cell(k).WithWork(worst)
+		c := t.outcomeCell(worst, tries)
+		switch {
+		case !l.Applies(k):
+			c = cell{Text: notApplicable}
+		case worst == tally.Held:
+			c.Text = "no outage"
+		case worst == tally.Down || worst == tally.Stuck:
+			c.Count = "for " + duration.Seconds(tries.Longest())
+		}
+		return c
+	})
+}

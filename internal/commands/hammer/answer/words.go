@@ -1,0 +1,233 @@
+package answer
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/internal/commands/hammer/tally"
+	remedies "lockchaos/internal/engine/remedy"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history/lockkey"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
+)
+
+// heading says what the workers did.
+func heading(r *tally.Result) string {
+	s := r.Settings
+	what := "add 1 to a counter"
+	if !s.IsCounter() {
+		what = "do the workload " + s.Workload
+	}
+	where := cmp.Or(map[string]string{scenario.Simulation: "Simulated", scenario.Remote: "Remote servers"}[r.World], "Real servers")
+	if r.Staging != nil {
+		where = "On " + r.Staging.Address
+	}
+	if r.IsRandom() {
+		return fmt.Sprintf("%d workers %s under a lock. %s: %s", s.Workers, what, where, randomTime(r))
+	}
+	var longest time.Duration
+	for _, row := range r.Rows {
+		longest = max(longest, row.Plot.Length, cmp.Or(row.Journal, &tally.Journal{}).To)
+	}
+	length := duration.Exact(longest.Truncate(time.Second))
+	if r.World == scenario.Remote && r.Staging == nil { // there, the runs may have followed each other
+		length += " for each lock and guard"
+	}
+	if other := otherDownAfters(r); other != nil { // the line has no room for the lock
+		return fmt.Sprintf("%d workers %s. %s, %s, lease %s, down-after %s.", s.Workers, what, where, length, duration.Exact(s.TTL), plural.List(other, "or"))
+	}
+	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, length, duration.Exact(s.TTL))
+}
+
+// otherDownAfters returns those of the table that differ from the year's. With the same lease in both, a reader would
+// take them for equal.
+func otherDownAfters(r *tally.Result) (others []string) {
+	y := r.Year
+	if y == nil || y.DownAfter == 0 || y.TTL != r.Settings.TTL {
+		return nil
+	}
+	for _, l := range r.Locks() {
+		differs := l.DownAfter > 0 && l.DownAfter != y.DownAfter
+		if words := duration.Exact(l.DownAfter); differs && !slices.Contains(others, words) {
+			others = append(others, words)
+		}
+	}
+	return others
+}
+
+func dataName(r *tally.Result) string {
+	if r.Settings.IsCounter() {
+		return "counter"
+	}
+	return "data"
+}
+
+func writes(r *tally.Result) string {
+	if r.Settings.IsCounter() {
+		return "increments"
+	}
+	return "writes"
+}
+
+func capital(words string) string { return strings.ToUpper(words[:1]) + words[1:] }
+
+// locksOf returns the locks that have a row which fits.
+func locksOf(r *tally.Result, fits func(*tally.Row) bool) []string {
+	return names(r.Locks(), func(l *tally.Lock) bool { return slices.ContainsFunc(l.Rows, fits) })
+}
+
+func nameOf(row *tally.Row) string { return row.Lock + " " + withGuard(row) }
+
+// joined makes one paragraph of some sentences, which may be empty.
+func joined(sentences ...string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(sentences), func(s string) bool { return s == "" }), " ")
+}
+
+// firstIncident tells the first loss, or else the first time that two workers had the lock.
+func firstIncident(r *tally.Result) string {
+	row, x := r.FirstIncident()
+	if x == nil {
+		return ""
+	}
+	what := "First incident"
+	switch {
+	case x.Lost > 0 && r.Settings.IsCounter():
+		what = "First lost update"
+	case x.Lost > 0:
+		what = "First damage"
+	}
+	if row != r.Rows[0] {
+		what += " (" + nameOf(row) + ")"
+	}
+	return what + ": " + x.Story
+}
+
+// problems lists the mistakes and the failures of the rows, the worst first. Those in accepted do not fail the test.
+func problems(r *tally.Result) (all, accepted []string) {
+	for _, l := range r.Locks() {
+		for _, m := range l.Mistakes() {
+			switch {
+			case m.IsStock:
+				accepted = append(accepted, fmt.Sprintf("%s has %s, which does not fail the test. %s", l.Name, m.Name, knownBug(m)))
+			case r.Accepts(m):
+				accepted = append(accepted, fmt.Sprintf("Accepted, and still there: %s in %s.", m.Name, l.Name))
+			default:
+				all = append(all, strings.TrimSpace(fmt.Sprintf("FAILED: %s has the bug %s. %s. %s", l.Name, m.Name, m.Words, knownBug(m))))
+			}
+		}
+	}
+	for _, l := range r.Locks() {
+		for _, m := range r.OpenDoubts(l) {
+			all = append(all, tally.DoubtAbout(l, m)+". What was seen: "+m.Words+".")
+		}
+	}
+	if skipsNamedFault(r) {
+		all = append(all, "Inconclusive, because a fault that you named never ran. "+joined(skipped(r)...))
+	}
+	for _, worst := range []int{results.ExitUnexpected, results.ExitUsage, results.ExitHarness, results.ExitInconclusive, results.ExitAvailability} {
+		for _, row := range r.Rows {
+			p, code := row.Failure()
+			switch {
+			case code != worst:
+			case row.Journal != nil && row.Journal.End != nil && row.Wrong == nil && row.Error == nil: // see ends
+			case row.Unseen != nil:
+				all = append(all, row.Lock+" is untested, because we cannot see its lock: "+p.Words+".")
+			case row.Runs > 0 || row.Error != nil:
+				all = append(all, nameOf(row)+": "+p.Words+".")
+			}
+			if worst == results.ExitAvailability && code != worst && row.Stuck != nil {
+				all = append(all, nameOf(row)+": "+row.Stuck.Words+".")
+			}
+		}
+	}
+	for _, l := range r.Locks() {
+		for _, m := range r.Noted(l) {
+			if m.Name == checker.Wedge && slices.ContainsFunc(l.Rows, (*tally.Row).IsStuck) { // that has its own sentence
+				continue
+			}
+			accepted = append(accepted, fmt.Sprintf("%s also has the finding %s, which does not fail the test by itself: %s.", l.Name, m.Name, m.Words))
+		}
+	}
+	return slices.DeleteFunc(all, seenBefore()), slices.DeleteFunc(accepted, seenBefore())
+}
+
+func knownBug(m tally.Mistake) string {
+	switch {
+	case m.Known == "":
+		return ""
+	case m.IsStock:
+		return "It is the known bug " + m.Known + " of stock redsync. " + remedies.Redsync
+	}
+	return "It is the known bug " + m.Known + " of redsync, and your shorter waits make it more likely. " + remedies.Redsync
+}
+
+func seenBefore() func(string) bool {
+	seen := map[string]bool{}
+	return func(text string) bool {
+		was := seen[text]
+		seen[text] = true
+		return was
+	}
+}
+
+// notes lists what else a reader must know to read the table.
+func notes(r *tally.Result) (all []string) {
+	if r.SkippedLocks != nil {
+		all = append(all, "These servers cannot run "+plural.List(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")
+	}
+	for _, l := range r.Locks() {
+		if l.Key != "" {
+			all = append(all, lockkey.Note(l.Name, l.Key))
+		}
+	}
+	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
+		all = append(all, "chaos kept the workers below --rate, which is "+plural.Either(r.Staging.Rate, "try", "tries")+" a second.")
+	} else if locks != nil {
+		all = append(all, "With "+plural.List(locks, "and")+", chaos slowed the workers down, to keep the recording small enough.")
+	}
+	all = slices.Concat(all, tableOf(r).addressNotes(), tableOf(r).stagingNotes(), r.RedisSettings)
+	if !skipsNamedFault(r) {
+		all = append(all, skipped(r)...)
+	}
+	if locks := locksOf(r, tableOf(r).caughtUpByLuck); locks != nil {
+		all = append(all, "With "+plural.List(locks, "and")+", tokens fell back, and caught up only by luck. After longer use, the fence could get stuck.")
+	}
+	runs, disturbed := 0, 0
+	for _, row := range r.Rows {
+		runs += row.Runs
+		disturbed += row.Disturbed
+	}
+	if disturbed > 0 {
+		all = append(all, fmt.Sprintf("This machine was busy in %d of %d runs, so their outages may look too long.", disturbed, runs))
+	}
+	return all
+}
+
+func skipsNamedFault(r *tally.Result) bool {
+	return slices.ContainsFunc(r.Skipped, func(skip tally.Skip) bool { return skip.IsNamed })
+}
+
+func skipped(r *tally.Result) (all []string) {
+	var nouns []string
+	for i, skip := range r.Skipped {
+		nouns = append(nouns, tally.KindNamed(skip.Kind).Noun)
+		if i+1 == len(r.Skipped) || r.Skipped[i+1].Why != skip.Why {
+			all = append(all, fmt.Sprintf("No %s: %s.", strings.Join(nouns, ", no "), skip.Why))
+			nouns = nil
+		}
+	}
+	return all
+}
+
+func onAddedTokens(r *tally.Result) string {
+	if locks := locksOf(r, func(row *tally.Row) bool { return row.AddedToken }); locks != nil {
+		return "redsync has no fencing tokens, so chaos issued them for " + plural.List(locks, "and") + "."
+	}
+	return ""
+}

@@ -1,0 +1,105 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
+)
+
+// This file shows the parts of the year.
+
+// yearSum has all that a reader needs to redo the sum.
+func (t table) yearSum() []document.Block {
+	y := t.r.Year
+	if !hasCosts(y) {
+		return nil
+	}
+	var faults []year.Assumption
+	var labels, sources []string
+	for _, a := range y.Assumed {
+		source := a.Kind().Source
+		if a.IsUsers {
+			source = "yours"
+		}
+		sources = append(sources, fmt.Sprintf("A machine %s: %s=%s/year,%s (%s).", a.Kind().Did, a.Fault, rough(a.Rate), duration.Flag(a.Length), source))
+		if a.Rate > 0 {
+			faults = append(faults, a)
+			labels = append(labels, withLength(a))
+		}
+	}
+	each := func(corner string, text func(year.Cost) string) document.Block {
+		return yearGrid(y, corner, labels, func(row int, col year.Column) document.Cell {
+			i := slices.IndexFunc(col.Costs, func(c year.Cost) bool { return c.Fault == faults[row].Fault })
+			if i < 0 {
+				return document.Cell{Text: notMeasured, Tone: unclear}
+			}
+			return document.Cell{Text: fmt.Sprint(col.Costs[i].Times, " × ", text(col.Costs[i]))}
+		})
+	}
+	return slices.Concat(
+		document.Paragraphs(document.Usual, "Each cell has the number of machines that can fail, and the mean cost of one such fault. Multiply both by the rate in its row. An upgrade includes all machines."),
+		one(each("Seconds without work", func(c year.Cost) string { return secondsSeen(c.Without) })),
+		one(each("Seconds of slow work", func(c year.Cost) string { return secondsSeen(c.Slow) })),
+		one(each("Chance of two holders", func(c year.Cost) string { return chance(c.TwoHolders) })),
+		document.Paragraphs(document.Usual, onOverlaps(y)),
+		one(document.List{Title: "Faults with two holders in a year, with their 95 % intervals:", Items: document.Items(intervals(y)...)}),
+		one(document.List{Title: "The assumptions, as for --assume:", Items: document.Items(sources...)}),
+		document.Paragraphs(document.Aside, onZones(y), onCells(y),
+			`Without work: workers ask for the lock, and for 0.7 s or more nobody works. Slow: each job takes at least three times as long. "Below" marks what never happened.`),
+	)
+}
+
+func chance(e *year.Estimate) string {
+	if e == nil {
+		return notMeasured
+	}
+	return exactly(*e)
+}
+
+func secondsSeen(s float64) string {
+	if s == 0 {
+		return "not seen"
+	}
+	return rough(s)
+}
+
+func onOverlaps(y *year.Year) string {
+	var all []string
+	for _, col := range y.Columns {
+		if col.Overlap >= 0.01 {
+			all = append(all, rough(col.Overlap)+" minutes with "+col.Name)
+		}
+	}
+	if all == nil {
+		return ""
+	}
+	return "Add the time in which chance takes a majority of the machines at once: " + plural.List(all, "and") + "."
+}
+
+func intervals(y *year.Year) (all []string) {
+	for _, col := range y.Columns {
+		all = append(all, col.Name+": "+withInterval(col.TwoHolders))
+	}
+	return all
+}
+
+func onZones(y *year.Year) string {
+	if y.Take == "" {
+		return ""
+	}
+	left := y.Budget - time.Duration(y.Find(y.Take).Without.Mean*float64(time.Minute))
+	return fmt.Sprintf("An outage of a zone or a network changes the choice if it stops %s for over %s a year, while your workers could go on. You then need a lock whose majority is in other zones.",
+		y.Take, span(left))
+}
+
+func onCells(y *year.Year) string {
+	if !slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.IsReal && c.Unmeasured == "" }) {
+		return ""
+	}
+	return "A lock on real servers takes the worst outage of its cells. A cut costs what a hung server does, and an upgrade what a dead one does. Faults of replicas were not measured."
+}

@@ -1,0 +1,126 @@
+package hammer
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"lockchaos/checker/oracle"
+	"lockchaos/internal/commands/hammer/answer"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/history"
+	"lockchaos/internal/report"
+	"lockchaos/internal/report/page"
+)
+
+// keepEvidence counts the runs of a round, and adds them to their rows. A long call keeps only the runs to which a row
+// refers. Each run that stays gets its page.
+func (c *Call) keepEvidence(batch runner.Batch, jobs []*job) error {
+	err := onAllProcessors(context.Background(), batch.Jobs, jobs, func(j *job) error { // no two have the same row
+		defer func() { j.history = nil }() // it takes much memory
+		if err := j.count(); err != nil {
+			return err
+		}
+		if j.counts != nil && (j.row.Add(j.counts) || c.isOneCycle) {
+			return j.savePage(batch.Dir)
+		}
+		return os.RemoveAll(filepath.Join(batch.Dir, j.key.Path()))
+	})
+	if slices.ContainsFunc(jobs, func(j *job) bool { return j.counts != nil }) {
+		c.result.Rounds++
+	}
+	return err
+}
+
+func (j *job) savePage(dirOfCall string) error {
+	dir := filepath.Join(dirOfCall, j.key.Path())
+	run, err := results.OpenRun(dir)
+	if errors.Is(err, os.ErrNotExist) { // the run has failed before it had a folder
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	run.Loaded = j.history
+	var text bytes.Buffer
+	if err := page.Write(&text, report.NewDigest([]*results.Saved{run}), dir); err != nil {
+		return err
+	}
+	return results.SaveBytes(dir, page.File, text.Bytes())
+}
+
+// finish saves the result and its pages. why is the reason for an early end, or nil. done is set if there is an answer.
+func (c *Call) finish(dir string, why error) (done bool, err error) {
+	c.result.Unfinished = ""
+	if why != nil {
+		c.result.Unfinished = why.Error()
+	}
+	if c.staging != nil && c.staging.NameMoved != nil {
+		c.result.Staging.NameMoved = c.staging.NameMoved()
+	}
+	hasUnseen := slices.ContainsFunc(c.locks, func(l *lock) bool { return l.isUnseen })
+	if c.result.Rounds == 0 && !hasUnseen {
+		return false, nil
+	}
+	if err := c.save(dir); err != nil {
+		return false, err
+	}
+	if hasUnseen || slices.ContainsFunc(c.result.Locks(), (*tally.Lock).HasRun) {
+		return true, nil
+	}
+	row := c.result.Rows[slices.IndexFunc(c.result.Rows, func(row *tally.Row) bool { return row.Error != nil })]
+	return false, fmt.Errorf("%s, %s: %s", row.Lock, row.Label, row.Error.Words)
+}
+
+// saveCounts saves the result so far, so that a call that is killed leaves one.
+func (c *Call) saveCounts(dir string) error {
+	c.result.Unfinished = "it has not ended"
+	return c.saveAs(dir, File, "json")
+}
+
+func (c *Call) save(dir string) error {
+	unsaved := c.savePicture(dir)
+	if err := errors.Join(c.saveAs(dir, File, "json"), unsaved); err != nil {
+		return err
+	}
+	if err := c.saveAs(dir, Page, "html"); err != nil {
+		return err
+	}
+	return results.SaveBytes(dir, tally.Plots, []byte(answer.Figure(c.result)))
+}
+
+func (c *Call) saveAs(dir, file, format string) error {
+	var text bytes.Buffer
+	if err := c.Write(&text, format, dir, 0); err != nil {
+		return err
+	}
+	return results.SaveBytes(dir, file, text.Bytes())
+}
+
+// savePicture saves Porcupine's own page for the run that the answer tells. It shows two holders, or else a wrong write.
+func (c *Call) savePicture(dir string) error {
+	_, first := c.result.FirstIncident()
+	if first == nil {
+		return nil
+	}
+	h, err := history.Open(results.HistoryPath(filepath.Join(dir, first.Run)))
+	if err != nil {
+		return err
+	}
+	for _, property := range []string{oracle.PropertyWork, oracle.PropertyMutex, oracle.PropertyResource} {
+		var text bytes.Buffer
+		if c.result.HasPicture, err = oracle.Visualise(h, property, oracle.Limits{}, &text); err != nil {
+			return err
+		}
+		if c.result.HasPicture {
+			return results.SaveBytes(dir, tally.Picture, text.Bytes())
+		}
+	}
+	return nil
+}

@@ -1,0 +1,601 @@
+package hammer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/cluster/sim"
+	"lockchaos/internal/cluster/sim/vtime"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/testtier"
+)
+
+// options returns the options of a short simulated call.
+func options(length time.Duration, faults string, locks ...string) Options {
+	o := Defaults()
+	o.World, o.For, o.Locks = scenario.Simulation, length, locks
+	if faults != "" {
+		o.Faults = strings.Split(faults, ",")
+	}
+	return o
+}
+
+// call plans and runs a hammer. prepare gives the batch its world. It returns the folder, too.
+func call(t testing.TB, o Options, prepare func(*runner.Batch)) (*Call, string) {
+	t.Helper()
+	c, err := Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	batch, _ := c.Batch()
+	batch.Dir = t.TempDir()
+	prepare(&batch)
+	columns := 0
+	if batch.Around == nil { // as on a terminal, the meter reads the histories while they grow
+		columns = 80
+	}
+	if done, err := c.Run(t.Context(), batch, io.Discard, columns); !done || err != nil {
+		t.Fatal(done, err)
+	}
+	return c, batch.Dir
+}
+
+// simulated runs a hammer in the simulation. change may replace parts of each cluster.
+func simulated(t *testing.T, o Options, change func(*sim.Cluster, cluster.Spec) runner.Cluster) (*Call, string) {
+	t.Helper()
+	return call(t, o, func(b *runner.Batch) {
+		b.World, b.Jobs, b.Around = runner.Simulated, 1, func(run func()) { vtime.Bubble(t, run) }
+		if change != nil {
+			b.World = runner.WorldOf(func(_ context.Context, spec cluster.Spec) (runner.Cluster, error) {
+				return change(sim.Up(spec, sim.DefaultLatency), spec), nil
+			})
+		}
+	})
+}
+
+func said(t testing.TB, c *Call) string {
+	t.Helper()
+	var text strings.Builder
+	if err := c.Write(&text, "verbose", "DIR", 0); err != nil {
+		t.Fatal(err)
+	}
+	return text.String()
+}
+
+// expect checks the exit code and the answer of a call.
+func expect(t *testing.T, c *Call, code int, says ...string) {
+	t.Helper()
+	text := said(t, c)
+	if got := c.Describe().ExitCode; got != code {
+		t.Errorf("exit code %d, expected %d:\n%s", got, code, text)
+	}
+	for _, words := range says {
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), words) {
+			t.Errorf("the answer lacks %q:\n%s", words, text)
+		}
+	}
+}
+
+// plainReads has the counter of each run, as a client of its own has read it after the run.
+type plainReads struct{ sync.Map }
+
+func (p *plainReads) read(run string, client *redis.Client) {
+	if value, err := client.Get(context.Background(), "counter").Int64(); err == nil {
+		p.Store(run, value)
+	}
+}
+
+// sum adds the counters of all rounds of a row.
+func (p *plainReads) sum(row results.Key) (sum int64) {
+	for row.Trial = 1; row.Trial < 10; row.Trial++ {
+		if value, ok := p.Load(row.String()); ok {
+			sum += value.(int64)
+		}
+	}
+	return sum
+}
+
+// check checks a call with the default locks, guards and faults, and without --for.
+func (p *plainReads) check(t *testing.T, c *Call, dir string) {
+	t.Helper()
+	expect(t, c, results.ExitExpected)
+	for _, l := range c.locks {
+		for _, row := range l.rows {
+			key := results.Key{Scenario: l.Name + "/hammer", Guard: row.Guard}
+			runs, _ := filepath.Glob(filepath.Join(dir, filepath.Dir(key.Path()), "t*"))
+			if value := p.sum(key); value != row.Value || row.Added-row.Lost != row.Value {
+				t.Errorf("%s: the servers have %v, but the table %d added, %d lost and the counter %d", key, value, row.Added, row.Lost, row.Value)
+			}
+			if row.Guarded != (row.WrongWrites == 0) || row.Guarded != (row.Wrong == nil) || row.Guarded && row.Lost > 0 {
+				t.Errorf("%s lost %d updates by %d writes: %v", key, row.Lost, row.WrongWrites, row.Wrong)
+			}
+			var lost int64
+			for _, harm := range row.Incidents {
+				lost += harm.Lost
+			}
+			if lost != row.Lost {
+				t.Errorf("%s lost %d updates, but its incidents %d", key, row.Lost, lost)
+			}
+			checkRecount(t, row, runs)
+			for _, x := range row.Tries {
+				if x.Outcome == tally.Broke && slices.Contains(harmless[row.Series], x.Kind) {
+					t.Errorf("%s broke %s, but chaos versus says that it cannot", x.Kind, key)
+				}
+			}
+		}
+	}
+}
+
+// harmless has the faults for which chaos versus says "no".
+var harmless = map[string][]string{
+	"single": {"crash", "server-pause", "partition"}, "sentinel": {"crash"}, "redlock": {"crash", "server-pause", "partition"},
+}
+
+// readAtEnd calls read before its cluster ends.
+type readAtEnd struct {
+	*sim.Cluster
+	read func()
+}
+
+func (c readAtEnd) Close() error {
+	c.read()
+	return c.Cluster.Close()
+}
+
+func TestTheTableTellsTheLocksApart(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	var plain plainReads
+	c, dir := simulated(t, options(0, "", Defaults().Locks...), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
+		return readAtEnd{c, func() { plain.read(spec.Name, c.Direct(cluster.Resource)) }}
+	})
+	plain.check(t, c, dir)
+	for kind, want := range map[string]string{ // split votes and late acquires can block a lock for a moment
+		"pause": "broke broke broke", "late-write": "broke broke broke", "holder-crash": "back back back", "restart": "broke broke held",
+		"minority-restart": "- - broke", "clock-jump": "broke broke held", "minority-clock": "- - broke", "crash": "down back (held|back|slow)",
+		"lagging-crash": "- broke -", "server-pause": "down back down", "partition": "partly-down broke down",
+	} {
+		if got := worstOf(c, kind); !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("%s: %s, expected %s", kind, got, want)
+		}
+	}
+	expect(t, c, results.ExitExpected, "the holder is paused broke 6 of 6", "with a fencing token yes, stuck yes, stuck yes with a version number yes yes yes",
+		"Guard the data with a version number that each write checks.", "redsync waits for every server")
+	var order []string
+	for _, row := range c.result.Rows[:6] {
+		order = append(order, row.Series+" "+row.Guard)
+	}
+	if got := strings.Join(order, ", "); got != "single none, single fence-read, sentinel none, sentinel fence-read, redlock none, redlock fence-read" {
+		t.Errorf("the rows of earlier releases have moved: %s", got)
+	}
+}
+
+// worstOf returns the worst outcome of each lock.
+func worstOf(c *Call, kind string) string {
+	var all []string
+	for _, l := range c.result.Locks() {
+		if k := plan.Find(kind); l.Applies(k) {
+			all = append(all, string(l.Cell(k).Worst()))
+		} else {
+			all = append(all, "-")
+		}
+	}
+	return strings.Join(all, " ")
+}
+
+// The old master gives the lock for seconds after a split has ended.
+func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
+	t.Parallel()
+	o := options(6*time.Second, "partition", "sentinel")
+	o.Guards = []string{"none"}
+	roles := ""
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
+		return readAtEnd{c, func() {
+			for _, node := range []string{"n1", "n2", "n3"} {
+				info, _ := c.Command(context.Background(), node, "INFO", "replication")
+				roles += fmt.Sprint(info)
+			}
+		}}
+	})
+	expect(t, c, results.ExitExpected, "the network splits broke 2 of 2", "two masters gave the lock at once")
+	if masters := strings.Count(roles, "role:master"); masters != 1 {
+		t.Errorf("the run ended with %d masters", masters)
+	}
+}
+
+func TestAHardenedServerRestartsEmptyAfterTheLease(t *testing.T) {
+	t.Parallel()
+	o := options(4*time.Second, "restart", "single:hardened", "single:persistence=always")
+	o.Seed = 2 // with some seeds, an acquire waits out the restart, and leaves its key for a further lease
+	o.Guards = []string{"none"}
+	c, _ := simulated(t, o, nil)
+	expect(t, c, results.ExitExpected, "a server restarts, disk lost back in 1.0 s broke 1 of 1")
+}
+
+// A folder in the place of the page stands for a full disk.
+func TestACallThatCannotSaveHasNoAnswer(t *testing.T) {
+	t.Parallel()
+	c, err := Plan(options(time.Second, "none", "single"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	batch, _ := c.Batch()
+	batch.Dir, batch.World = t.TempDir(), runner.Simulated
+	batch.Jobs, batch.Around = 1, func(run func()) { vtime.Bubble(t, run) }
+	if err := os.MkdirAll(filepath.Join(batch.Dir, Page, "full"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if done, err := c.Run(t.Context(), batch, io.Discard, 0); done || err == nil {
+		t.Error(done, err)
+	}
+}
+
+func TestNothingIsLostWithoutFaults(t *testing.T) {
+	t.Parallel()
+	c, _ := simulated(t, options(2*time.Second, "none", "single"), nil)
+	expect(t, c, results.ExitExpected, "both leases were valid never", "with the lock alone yes", "one worker at a time had the lock", "No fault was injected", "add --work 0s --rest 0s")
+}
+
+// forgetful loses the lock once, in a hold and without any fault.
+type forgetful struct{ *sim.Cluster }
+
+func (c forgetful) Record(ctx context.Context, rec *history.Recorder) error {
+	time.AfterFunc(1501*time.Millisecond, func() { _, _ = c.Command(ctx, "n1", "DEL", "counter") })
+	return c.Cluster.Record(ctx, rec)
+}
+
+func TestTwoValidLeasesWithoutAFaultFail(t *testing.T) {
+	t.Parallel()
+	o := options(3*time.Second, "none", "single")
+	o.Guards, o.Work = []string{"none"}, "900ms"
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return forgetful{c} })
+	expect(t, c, results.ExitUnexpected, "both leases were valid 1 time", "FAILED: one Redis has the bug double-grant")
+}
+
+func TestAMistakeFailsUnlessItIsAccepted(t *testing.T) {
+	t.Parallel()
+	o := options(4*time.Second, "pause", "single-bare-del")
+	o.Guards, o.Work = []string{"none"}, "200ms"
+	c, _ := simulated(t, o, nil)
+	expect(t, c, results.ExitUnexpected, "FAILED: single-bare-del has the bug foreign-release.")
+	o.Accept = filepath.Join(t.TempDir(), "accepted.txt")
+	for text, code := range map[string]int{
+		"\ufeff# known\r\nForeign-Release-in-release \r\n": results.ExitExpected, "orphan\nacquire-ignores-owner\n": results.ExitUnexpected,
+		"del-ignores-owner\ncall-never-returns\nclock-skew\n": results.ExitExpected,
+	} {
+		if err := os.WriteFile(o.Accept, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		c, _ = simulated(t, o, nil)
+		expect(t, c, code, "foreign-release")
+	}
+	if err := os.WriteFile(o.Accept, []byte("orphan\nforeign-relase\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Plan(o); err == nil || !strings.Contains(err.Error(), `accepted.txt:2: "foreign-relase" is not the name of a bug, did you mean foreign-release?`) {
+		t.Error(err)
+	}
+}
+
+// slowRestarts needs a whole lease to start a server.
+type slowRestarts struct{ *sim.Cluster }
+
+func (c slowRestarts) StartNode(ctx context.Context, name string) (string, error) {
+	time.Sleep(time.Second)
+	return c.Cluster.StartNode(ctx, name)
+}
+
+func TestASlowMachineLeavesATryUntested(t *testing.T) {
+	t.Parallel()
+	o := options(3*time.Second, "restart", "single")
+	o.Guards = []string{"none"}
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowRestarts{c} })
+	expect(t, c, results.ExitInconclusive, "disk lost untested", "this machine was so slow")
+	if rates := c.Describe().Rates; len(rates) != 1 || rates[0].Faults != 0 {
+		t.Errorf("a later night would be compared with %+v", rates)
+	}
+}
+
+// recounted counts the first run of a call again, after a change of its history.
+func recounted(t *testing.T, c *Call, dir string, change func(*history.History)) {
+	t.Helper()
+	row := c.result.Rows[0]
+	run, err := results.OpenRun(filepath.Join(dir, results.Key{Scenario: c.locks[0].Name + "/hammer", Guard: row.Guard, Trial: 1}.Path()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	h, err := run.History()
+	if err != nil {
+		t.Fatal(err)
+	}
+	change(h)
+	counts, err := tally.Count(tally.Run{History: h, Verdict: run.Verdict})
+	if err != nil {
+		t.Fatal(err)
+	}
+	row.Counts = tally.Counts{}
+	row.Add(counts)
+}
+
+// replaceFaults puts an event in the place of each step of a fault.
+func replaceFaults(by history.Event) func(*history.History) {
+	return func(h *history.History) {
+		for i, e := range h.Events {
+			if e.Fault != nil {
+				by.Seq, by.T = e.Seq, e.T
+				h.Events[i] = by
+			}
+		}
+	}
+}
+
+func TestAnOverlapFromAStallHasItsOwnLine(t *testing.T) {
+	t.Parallel()
+	stall := history.Event{Kind: history.Stall, Value: int64(400 * time.Millisecond)}
+	for _, c := range []struct {
+		lock, fault, says string
+		by                history.Event
+	}{
+		{"single", "pause", "this machine stalled 1 time", stall},
+		{"single", "pause", "the work outlasted the lease 1 time", history.Event{Kind: history.Note}},
+		{"sentinel", "partition", "this machine stalled 1 time", history.Event{Kind: history.Note}},
+	} {
+		o := options(map[string]time.Duration{"pause": 4 * time.Second, "partition": 6 * time.Second}[c.fault], c.fault, c.lock)
+		o.Guards = []string{"none"}
+		call, dir := simulated(t, o, nil)
+		recounted(t, call, dir, replaceFaults(c.by))
+		expect(t, call, results.ExitInconclusive, c.says) // the planned fault is missing now
+	}
+}
+
+// The record of a remote server is all that shows its end.
+func TestAServerThatGoesAwayBlamesNoLock(t *testing.T) {
+	testtier.In(t, testtier.Unit, testtier.Race)
+	t.Parallel()
+	o := options(6*time.Second, "crash", "redlock")
+	o.Guards = []string{"none"}
+	c, dir := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return staysDown{c} })
+	recounted(t, c, dir, replaceFaults(history.Event{Kind: history.Record, Node: "n1", Lock: "counter", Change: &history.Change{How: history.ChangeBlind}}))
+	expect(t, c, results.ExitHarness, "the server n1 went away, and no fault of chaos did that")
+}
+
+// slowStart refuses each command of the workers for three seconds.
+type slowStart struct{ *sim.Cluster }
+
+func (c slowStart) Record(ctx context.Context, rec *history.Recorder) error {
+	_, err := c.CrashNode(ctx, "n1")
+	time.AfterFunc(3001*time.Millisecond, func() { _, _ = c.StartNode(ctx, "n1") })
+	return errors.Join(err, c.Cluster.Record(ctx, rec))
+}
+
+func TestTheStartOfTheWorkersIsNoOutage(t *testing.T) {
+	t.Parallel()
+	o := options(5*time.Second, "none", "single")
+	o.Guards = []string{"none"}
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowStart{c} })
+	if row := c.result.Rows[0]; row.Outage.Length > time.Second || row.Added == 0 || row.Worked > 4*time.Second {
+		t.Errorf("an outage of %s, and %d writes in %s", row.Outage.Length, row.Added, row.Worked)
+	}
+}
+
+// risingTokens sabotages a fence: each operation of a worker arrives with a token above all earlier ones.
+type risingTokens struct {
+	*sim.Cluster
+	last *int64
+}
+
+func (c risingTokens) Client(host, node string) *redis.Client {
+	client := c.Cluster.Client(host, node)
+	client.AddHook(c)
+	return client
+}
+
+func (risingTokens) DialHook(next redis.DialHook) redis.DialHook { return next }
+
+func (risingTokens) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
+func (c risingTokens) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+	return func(ctx context.Context, cmd redis.Cmder) error {
+		if args := cmd.Args(); strings.HasPrefix(cmd.Name(), "eval") {
+			*c.last++
+			args[len(args)-4] = *c.last // see resource.RedisStep
+		}
+		return next(ctx, cmd)
+	}
+}
+
+func TestASabotagedFenceFails(t *testing.T) {
+	t.Parallel()
+	c, _ := simulated(t, options(5*time.Second, "pause", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
+		return risingTokens{c, new(int64)}
+	})
+	expect(t, c, results.ExitUnexpected, "First lost update (one Redis with a fencing token):", "With one Redis, it did not keep the counter right")
+	if checks := c.Describe().Checks; checks[0].Status != results.Passed || checks[1].Status != results.Failed || checks[1].Run == "" {
+		t.Errorf("%+v", checks)
+	}
+}
+
+type stillClocks struct{ *sim.Cluster }
+
+func (stillClocks) JumpClock(context.Context, string, time.Duration) (string, error) { return "", nil }
+
+func TestAFaultWithoutEffectIsNotCounted(t *testing.T) {
+	t.Parallel()
+	c, _ := simulated(t, options(7*time.Second, "pause,clock-jump", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
+		return stillClocks{c}
+	})
+	expect(t, c, results.ExitInconclusive, "the holder is paused broke 3 of 3 a server's clock jumps untested", "the fault had no proven effect")
+}
+
+type staysDown struct{ *sim.Cluster }
+
+func (staysDown) StartNode(context.Context, string) (string, error) { return "started", nil }
+
+func TestAStuckLockFails(t *testing.T) {
+	t.Parallel()
+	o := options(16*time.Second, "crash,clock-jump", "single")
+	o.Guards = []string{"none"}
+	c, dir := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return staysDown{c} })
+	expect(t, c, results.ExitAvailability, "a server's clock jumps broke", "a server dies stuck", "the lock stayed stuck: nobody could work after a dead server")
+	recounted(t, c, dir, func(h *history.History) {
+		last := &h.Events[slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Fault != nil && e.Fault.ID == history.Deadline })-1]
+		*last = history.Event{Seq: last.Seq, T: last.T, Kind: history.Stall, Host: "w1", Value: int64(10 * time.Second)}
+	})
+	expect(t, c, results.ExitInconclusive, "the busy machine kept a process waiting for 10.0 s")
+}
+
+func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	o := options(180*time.Second, "pause", "single")
+	o.Guards, o.Workers, o.Work = []string{"none"}, 2, "50ms-150ms"
+	c, dir := simulated(t, o, nil)
+	expect(t, c, results.ExitExpected)
+	row := c.result.Rows[0]
+	if runs, err := results.Runs(dir); err != nil || c.result.Rounds != 6 || len(runs) > 2 || len(row.Examples) != 2 || row.Incidents["pause"].N < 45 {
+		t.Errorf("the runs %v (%v) and %d examples are kept for %v", runs, err, len(row.Examples), row.Incidents)
+	}
+	p := row.Plot
+	if last := p.Points[len(p.Points)-1]; len(p.Points) > 500 || last.Added() != row.Added || last.Value() != row.Value {
+		t.Errorf("the plot has %d points, and ends at %v. The row has %d and %d", len(p.Points), last, row.Added, row.Value)
+	}
+	if len(p.Wrong) != row.WrongWrites || row.WrongWrites < 40 || len(p.Waits.Quantiles) < 60 {
+		t.Errorf("the plot marks %d of %d wrong writes, and has %d latencies", len(p.Wrong), row.WrongWrites, len(p.Waits.Quantiles))
+	}
+	if !p.Crowded || p.Bands != nil || len(row.FirstPlot.Bands) < 9 {
+		t.Errorf("the plot has %d bands, and that of the first round %d", len(p.Bands), len(row.FirstPlot.Bands))
+	}
+}
+
+// The data of these workloads is full after a few writes, so each fault needs a round of its own.
+func TestOtherWorkloadsMeetEachFault(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	for workload, damage := range map[string]string{"payment": "order 1 was charged 2 times", "gift-card": "the card paid for 4 purchases"} {
+		o := options(9*time.Second, "pause,late-write,restart", "single")
+		o.Workload = workload
+		c, _ := simulated(t, o, nil)
+		expect(t, c, results.ExitExpected, "is paused broke 3 of 3 its write arrives late broke 3 of 3", "disk lost broke 3 of 3", "First damage:", damage, "Guard the data with")
+	}
+}
+
+func TestALockWithoutTokensGetsAVersion(t *testing.T) {
+	t.Parallel()
+	c, _ := simulated(t, options(4*time.Second, "pause,crash", "redsync-single"), nil)
+	expect(t, c, results.ExitInconclusive, "a fault that you named never ran", "Use --for 14s.")
+	long, _ := simulated(t, options(14*time.Second, "pause,crash", "redsync-single"), nil)
+	expect(t, long, results.ExitExpected, "a server dies")
+	if row := c.result.Rows[1]; row.Guard != "version" || row.Label != "version" || row.Refused != 1 || row.Lost != 0 {
+		t.Errorf("%s", said(t, c))
+	}
+}
+
+func TestAFaultThatOneLockCannotGetIsLeftOutForAll(t *testing.T) {
+	o := Defaults()
+	o.Locks = []string{"single", "nats"}
+	c, err := Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	batch, _ := c.Batch()
+	if err := c.fitToWorld(batch); err != nil {
+		t.Fatal(err)
+	}
+	var want []tally.Skip
+	for _, kind := range []string{"restart", "minority-restart", "clock-jump", "minority-clock"} {
+		want = append(want, tally.Skip{Kind: kind, Why: "chaos does not have this fault for nats"})
+	}
+	if !reflect.DeepEqual(c.result.Skipped, want) || slices.Contains(c.kinds, plan.Restart) {
+		t.Errorf("%+v", c.result.Skipped)
+	}
+}
+
+func TestPostgresGetsNewServersAfterEachFailover(t *testing.T) {
+	o := Defaults()
+	o.Locks = []string{"postgres"}
+	c, err := Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	faults := 0
+	for r := range c.rounds {
+		faults += len(r.faults)
+		i := slices.IndexFunc(r.faults, func(f plan.Fault) bool { return f.Kind.Replaces })
+		if i >= 0 && i < len(r.faults)-1 || r.faults[0].At <= 0 || r.faults[0].At > 2*time.Second {
+			t.Errorf("round %d has %+v", r.number, r.faults)
+		}
+	}
+	if faults != 2*len(c.kinds)+2 { // a restart and a clock jump also get a watched try
+		t.Errorf("%d faults of %d kinds", faults, len(c.kinds))
+	}
+}
+
+func TestWrongOptions(t *testing.T) {
+	for want, change := range map[string]func(*Options){
+		"--rest -1ms: expected 0s to the lease of 1s":              func(o *Options) { o.Rest = -time.Millisecond },
+		`--for 2s: too short for a pause. Expected at least 3.65s`: func(o *Options) { o.For = 2 * time.Second },
+		`--for -1s: expected 1s to`:                                func(o *Options) { o.For = -time.Second },
+		`--every -1s: expected`:                                    func(o *Options) { o.Every = -time.Second },
+		`--workers 1: expected 2 to 50`:                            func(o *Options) { o.Workers = 1 },
+		`--ttl 100ms: expected whole milliseconds from 500ms`:      func(o *Options) { o.TTL = 100 * time.Millisecond },
+		`--ttl 1s: etcd gives no lease below 2s`:                   func(o *Options) { o.TTL, o.Locks = time.Second, []string{"etcd"} },
+		`--work "2s-1s": expected a time such as 10ms`:             func(o *Options) { o.Work = "2s-1s" },
+		`--faults "paus"`:                                          func(o *Options) { o.Faults = []string{"paus"} },
+		`--faults pause: it is listed twice`:                       func(o *Options) { o.Faults = []string{"pause", "pause"} },
+		`--faults none: expected it alone`:                         func(o *Options) { o.Faults = []string{"pause", "none"} },
+		`--guard "slots"`:                                          func(o *Options) { o.Guards = []string{"slots"} },
+		`--guard fence: it needs a fencing token, but redsync-single gives none. Use version`: func(o *Options) {
+			o.Guards, o.Locks = []string{"fence"}, []string{"redsync-single"}
+		},
+		`--faults minority-restart: it needs a lock with at least three servers`: func(o *Options) {
+			o.Faults, o.Locks = []string{"minority-restart"}, []string{"single"}
+		},
+		`--persistence "alway"`:                  func(o *Options) { o.Persistence = "alway" },
+		`--workload "countr"`:                    func(o *Options) { o.Workload = "countr" },
+		`the lock etcd cannot run with --on sim`: func(o *Options) { o.World, o.Locks = scenario.Simulation, []string{"etcd"} },
+	} {
+		o := Defaults()
+		change(&o)
+		if _, err := Plan(o); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("expected %s, got %v", want, err)
+		}
+	}
+}
+
+// With the 50 ms of redsync's default, no try ends in time if each round trip is as slow as on a starved machine.
+func TestRedlockWorksOnASlowMachine(t *testing.T) {
+	for lock, want := range map[string]int{"redlock": results.ExitExpected, "redlock:timeout_factor=0.05": results.ExitInconclusive} {
+		c, _ := simulated(t, options(2*time.Second, noFaults, lock), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
+			for _, worker := range spec.Hosts {
+				for _, node := range spec.Nodes {
+					if err := c.Link(worker.Name, node.Name).Delay(t.Context(), "slow", 30*time.Millisecond, 0); err != nil {
+						t.Error(err)
+					}
+				}
+			}
+			return c
+		})
+		expect(t, c, want)
+	}
+}

@@ -1,0 +1,221 @@
+package hammer
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/faults"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/program"
+	"lockchaos/workloads/workload"
+)
+
+// This file says what the plan and the answer must know of each lock.
+
+// lock is one column of the answer, with a row for each of its guards.
+type lock struct {
+	*column.Column
+	rows     []*tally.Row
+	isUnseen bool // we cannot see it on its servers, so it gets no fault
+	// skipsMinority is set for a master with replicas, unless the user has chosen the faults. It grants alone, so its
+	// holder has no bare majority.
+	skipsMinority bool
+}
+
+func parseLocks(texts []string, servers column.Settings) (all []*lock, err error) {
+	columns, err := column.Parse(texts, servers)
+	for _, c := range columns {
+		all = append(all, &lock{Column: c})
+	}
+	return all, err
+}
+
+func (l *lock) target() plan.Target {
+	s, sys := l.Scenario(), l.System
+	isRedis := sys.Service == cluster.KindRedis
+	on := plan.Target{
+		HasMinority: !l.skipsMinority && len(s.NodesIn(scenario.RoleMinority, faults.Kind{})) > 0,
+		HasReplicas: isRedis && sys.Replicas > 0,
+		HasSentinel: sys.Sentinels > 0,
+		FailsOver:   sys.Replicas > 0 || sys.Elects,
+		Down:        l.Setup.RestartDelay,
+	}
+	on.IsRedis = isRedis
+	on.HasPeers = on.FailsOver && !sys.OneAddress && !l.IsPostgres()
+	on.HasOperator = on.HasSentinel || sys.Elects
+	on.HasVotes = sys.Quorum() > 1
+	on.EndsWithConnection = l.IsPostgres()
+	if a := l.Setup.Address; a != nil {
+		on.OneAddress, on.Lags, on.Gap = true, a.Lags, a.Gap
+	}
+	on.HasDisk = sys.Durable || on.HasReplicas || isRedis && l.Setup.Persistence != cluster.PersistNone
+	if sys.Elects { // a new member can join only after an election
+		on.Down = failoverOf(l)
+	}
+	return on
+}
+
+const election = 2 * time.Second
+
+// failoverOf returns how long a lock needs to replace a server.
+func failoverOf(l *lock) time.Duration {
+	if l.System.Elects { // an election begins after up to two timeouts
+		return 2*l.Setup.DownAfter + election/2
+	}
+	if l.Setup.StockTimers { // the first PING, the question to the others and INFO each wait for a second
+		return l.Setup.DownAfter + 2*election
+	}
+	return l.Setup.DownAfter + election
+}
+
+// timesOf returns the times that suit the slowest of the locks.
+func timesOf(all []*lock, s tally.Settings) plan.Times {
+	t := plan.Times{TTL: s.TTL, Work: s.MostWork, Rest: s.Rest, Failover: cluster.DefaultDownAfter + election}
+	t.Timeout = locks.DefaultReadTimeout.D()
+	for _, l := range all {
+		on := l.target()
+		t.Failover = max(t.Failover, failoverOf(l), on.Down)
+		t.Restart = max(t.Restart, on.Down)
+		t.Gap = max(t.Gap, on.Gap)
+		t.Timeout = max(t.Timeout, l.Lock.ReadTimeout.D())
+	}
+	return t
+}
+
+func (c *Call) setupOf(l *lock) tally.Setup {
+	s := tally.Setup{Machines: l.Machines, Client: l.Client, Settings: l.SettingsTaken(), AgainstSilence: againstSilence(l)}
+	s.OurClient = !l.External() && (l.System.OneAddress || c.staging != nil)
+	s.Lags, s.AddressGap = l.target().Lags, l.target().Gap
+	if s.AddressGap > 0 {
+		s.WithLongGap = l.TextWith("gap=30s")
+	}
+	if l.isUsers() {
+		s.Explore = exploreCommand(l)
+	}
+	if c.staging != nil {
+		s.Machines, s.Settings = 0, nil
+	} else {
+		s.Persistence, s.Voters = l.Setup.Persistence, votersOf(l)
+	}
+	if l.System.Sentinels > 0 {
+		s.DownAfter, s.HasShortTimers = l.Setup.DownAfter, !l.Setup.StockTimers
+		s.HasOwnSettings = l.Theirs != nil
+	}
+	if needsSlowerTries(l.Lock) {
+		s.SlowerTry = shortestTry
+		s.Settings = append(s.Settings, fmt.Sprintf("A try of redsync may take %s (default: a twentieth of the lease).", shortestTry))
+	}
+	if c.isRandom() && !l.target().FailsOver {
+		s.NotApplicable = []string{tally.SplitBrain.Name}
+	}
+	for _, k := range c.kinds {
+		if !k.AppliesTo(l.target()) {
+			s.NotApplicable = append(s.NotApplicable, k.Name)
+		}
+	}
+	return s
+}
+
+// isUsers reports whether a lock is the user's own program, and no library of ours.
+func (l *lock) isUsers() bool { return l.External() && l.Lock.Title() == "" }
+
+// exploreCommand returns "" if explore cannot give the lock the servers that it needs.
+func exploreCommand(l *lock) string {
+	command := program.OutsideContainers() + " explore --lock " + program.Quote(program.Line(l.Command))
+	switch on := l.target(); {
+	case on.HasVotes && on.IsRedis, l.IsPostgres():
+		return command + " --nodes " + string(l.Lock.Layout)
+	case on.IsRedis && !on.HasPeers:
+		return command
+	}
+	return ""
+}
+
+// votersOf returns the number of servers of a lock that needs a majority of them, or else 0.
+func votersOf(l *lock) int {
+	if l.target().HasVotes {
+		return l.System.Nodes
+	}
+	return 0
+}
+
+// nameOf returns the name of a lock in the answer.
+func (c *Call) nameOf(l *lock) string {
+	names := map[string]string{"single": "one Redis", "sentinel": "Sentinel", "redlock": fmt.Sprintf("Redlock (%d)", l.Servers)}
+	if c.staging != nil { // the user's Redis may be more than one
+		return l.Label()
+	}
+	isImplied := l.Machines == 1 || l.System.OneAddress || strings.Contains(l.Label(), l.Place())
+	if !isImplied {
+		return l.Label() + " (" + l.Place() + ")"
+	}
+	return cmp.Or(names[l.Label()], l.Label())
+}
+
+// setRows gives a lock its rows: one for each guard of the user, or else for the lock alone and its best guards.
+func (c *Call) setRows(l *lock, hasTokens bool) error {
+	guards := c.guards
+	if guards == nil {
+		guards = slices.Compact([]string{workload.None, bestGuard(c.workload, hasTokens), bestGuard(c.workload, false)})
+	}
+	var columns []*column.Column
+	for _, other := range c.locks {
+		columns = append(columns, other.Column)
+	}
+	l.rows = nil
+	for _, guard := range guards {
+		form, _ := c.workload.Form(guard)
+		fenced := form.Relies == workload.Tokens
+		if fenced && !hasTokens {
+			return input.BadValue("guard", "%s: it needs a fencing token, but %s gives none. Use %s", guard, l.Label(), bestGuard(c.workload, false))
+		}
+		label := map[string]string{workload.None: "unfenced", bestGuard(c.workload, true): "fenced"}[guard]
+		if !fenced && protects(form) {
+			label = ""
+		}
+		l.rows = append(l.rows, &tally.Row{
+			Lock: c.nameOf(l), Series: l.LastingLabel(columns), Guard: guard, Label: cmp.Or(label, guard),
+			Guarded: protects(form), AddedToken: fenced && l.AddedToken, Setup: c.setupOf(l),
+		})
+	}
+	c.listRows()
+	return nil
+}
+
+// listRows puts the third default guard of each lock last. Programs may rely on the places of the other rows.
+func (c *Call) listRows() {
+	var first, last []*tally.Row
+	for _, l := range c.locks {
+		n := len(l.rows)
+		if c.guards == nil {
+			n = min(n, 2)
+		}
+		first, last = append(first, l.rows[:n]...), append(last, l.rows[n:]...)
+	}
+	c.result.Rows = append(first, last...)
+}
+
+// bestGuard returns the fence that also checks reads, or else a guard that needs no token.
+func bestGuard(w workload.Workload, hasTokens bool) string {
+	i := slices.IndexFunc(w.Forms, func(f workload.Form) bool { return f.Fence == workload.Fence{Equal: workload.EqualOwn, Reads: true} })
+	if i < 0 || !hasTokens {
+		i = slices.IndexFunc(w.Forms, func(f workload.Form) bool { return f.Relies == workload.Itself })
+	}
+	return w.Forms[i].Name
+}
+
+func (l *lock) guards() (names []string) {
+	for _, row := range l.rows {
+		names = append(names, row.Guard)
+	}
+	return names
+}

@@ -1,0 +1,203 @@
+package hammer
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/accept"
+	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/nearest"
+	"lockchaos/workloads"
+	"lockchaos/workloads/workload"
+)
+
+// Options describe a hammer. Each field stands for the flag of that name. Start from Defaults.
+type Options struct {
+	Locks, Guards, Faults []string // without Guards, each lock runs alone, with a fence if it has tokens, and with a guard that needs none
+	World, Workload, Work string
+	Workers               int
+	Seed                  int64
+	// For, TTL and Every are 0 for a default that suits the locks and the faults.
+	For, TTL, Every time.Duration
+	// Rest is the time between a release and the next try of that worker. The times between other tries follow from it.
+	Rest time.Duration
+	// Persistence and DownAfter apply to each lock that does not set them. They may be zero.
+	Persistence string
+	DownAfter   time.Duration
+	Accept      string // a file, or ""
+
+	// Assume and Budget are for the year. If HasRest is set, Rest gives its rate of jobs, unless Assume has one.
+	Assume  []string
+	Budget  string
+	HasRest bool
+	// Bubble runs a function in virtual time. Without it, a call has no year.
+	Bubble func(func())
+
+	// Staging is nil unless the locks are on the user's own Redis.
+	Staging *Staging
+
+	Command string // the line that repeats the hammer
+	// CheckHost may refuse the command of a host.
+	CheckHost func(command []string) error
+	// SaveFailure saves an incident of a run as a failure file, and returns the name with its extension. It may be nil.
+	SaveFailure func(run, name string, about results.Incident) (file string, err error)
+}
+
+// Defaults returns the options of a bare call.
+func Defaults() Options {
+	o := Options{
+		Locks: []string{"single", "sentinel", "redlock"}, World: scenario.Local, Workload: workloads.Default().Name,
+		Work: "50ms", Rest: 100 * time.Millisecond, Workers: 5, Seed: runner.DefaultSeed,
+	}
+	for _, k := range plan.Kinds() {
+		if k.Default {
+			o.Faults = append(o.Faults, k.Name)
+		}
+	}
+	return o
+}
+
+const (
+	defaultTTL = time.Second
+	minTTL     = 500 * time.Millisecond // the proof of a fault must fit into a lease
+	maxTTL     = time.Minute
+	maxWork    = 10 * maxTTL
+	maxFor     = 7 * 24 * time.Hour
+	// noFaults is the value of --faults for a call without any.
+	noFaults = "none"
+)
+
+// settings checks the numbers. It leaves For at 0 if the user gave none.
+func (o Options) settings() (s tally.Settings, err error) {
+	s = tally.Settings{Workers: o.Workers, Workload: o.Workload, TTL: cmp.Or(o.TTL, defaultTTL), For: o.For, Every: o.Every, Seed: o.Seed}
+	s.Rest = o.Rest
+	s.Retry = retryFor(o.Rest)
+	switch {
+	case s.TTL < minTTL || s.TTL > maxTTL || s.TTL%time.Millisecond != 0:
+		return s, input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTTL)
+	case s.Workers < 2 || s.Workers > scenario.MaxHosts:
+		return s, input.BadValue("workers", "%d: expected 2 to %d", s.Workers, scenario.MaxHosts)
+	case s.For != 0 && (s.For < time.Second || s.For > maxFor):
+		return s, input.BadValue("for", "%s: expected 1s to %s", s.For, maxFor)
+	case s.Every < 0 || s.Every > maxFor:
+		return s, input.BadValue("every", "%s: expected 0s to %s", s.Every, maxFor)
+	case s.Rest < 0 || s.Rest > s.TTL:
+		return s, input.BadValue("rest", "%s: expected 0s to the lease of %s", s.Rest, s.TTL)
+	case s.Seed > math.MaxInt64/2:
+		return s, input.BadValue("seed", "%d: expected at most %d, because each round takes the next seed", s.Seed, int64(math.MaxInt64/2))
+	case !slices.Contains(workloads.Names(), s.Workload):
+		return s, input.BadValue("workload", "%q%s", s.Workload, nearest.Instead(s.Workload, workloads.Names()))
+	}
+	s.LeastWork, s.MostWork, err = readWork(o.Work)
+	return s, err
+}
+
+// readWork reads a time, or a range such as 0s-2s.
+func readWork(text string) (least, most time.Duration, err error) {
+	from, to, isRange := strings.Cut(text, "-")
+	if !isRange {
+		to = from
+	}
+	least, errFrom := time.ParseDuration(from)
+	most, errTo := time.ParseDuration(to)
+	if errFrom != nil || errTo != nil || most < least || most > maxWork {
+		return 0, 0, input.BadValue("work", "%q: expected a time such as 10ms, or a range such as 0s-2s, up to %s", text, maxWork)
+	}
+	return least, most, nil
+}
+
+func (o Options) isRandom() bool { return slices.Equal(o.Faults, []string{plan.Random.Name}) }
+
+// kinds returns the staged faults.
+func (o Options) kinds() (kinds []*plan.Kind, err error) {
+	if slices.Equal(o.Faults, []string{noFaults}) || o.isRandom() {
+		return nil, nil
+	}
+	var names []string
+	for _, k := range plan.Kinds() {
+		names = append(names, k.Name)
+	}
+	for i, name := range o.Faults {
+		switch {
+		case name == noFaults, name == plan.Random.Name:
+			return nil, input.BadValue("faults", "%s: expected it alone", name)
+		case plan.Find(name) == nil:
+			return nil, input.BadValue("faults", "%q%s", name, nearest.Instead(name, append(names, plan.Random.Name, noFaults)))
+		case slices.Index(o.Faults, name) != i:
+			return nil, input.BadValue("faults", "%s: it is listed twice", name)
+		}
+		kinds = append(kinds, plan.Find(name))
+	}
+	return kinds, nil
+}
+
+func (o Options) checkGuards(w workload.Workload) error {
+	var names []string
+	for _, f := range w.Forms {
+		names = append(names, f.Name)
+	}
+	for i, name := range o.Guards {
+		if !slices.Contains(names, name) {
+			return input.BadValue("guard", "%q%s", name, nearest.Instead(name, names))
+		}
+		if slices.Index(o.Guards, name) != i {
+			return input.BadValue("guard", "%s: it is listed twice", name)
+		}
+	}
+	return nil
+}
+
+func (o Options) servers(s tally.Settings) column.Settings {
+	return column.Settings{TTL: s.TTL, Persistence: o.Persistence, DownAfter: o.DownAfter}
+}
+
+// locks reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.
+func (o Options) locks(s *tally.Settings) ([]*lock, error) {
+	servers := o.servers(*s)
+	if err := servers.Check(); err != nil {
+		return nil, err
+	}
+	all, err := parseLocks(o.Locks, servers)
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range all {
+		least := shortestLease(l)
+		if least > s.TTL && o.TTL != 0 {
+			return nil, input.BadValue("ttl", "%s: %s gives no lease below %s", o.TTL, l.Label(), least)
+		}
+		s.TTL = max(s.TTL, least)
+	}
+	servers.TTL = s.TTL
+	return parseLocks(o.Locks, servers)
+}
+
+// accepted reads the accept file, and translates the names of explore.
+func (o Options) accepted() (findings []string, err error) {
+	names, err := accept.Read(o.Accept)
+	if err != nil {
+		return nil, input.BadFlag("accept", err)
+	}
+	for _, name := range names {
+		findings = append(findings, accept.Findings(name)...)
+	}
+	return findings, nil
+}
+
+// shortestLease returns the lease to which the servers raise a shorter one. For etcd, that is one and a half
+// election timeouts, in whole seconds.
+func shortestLease(l *lock) time.Duration {
+	if !l.Scenario().Lock.Topology().Elects {
+		return 0
+	}
+	return (l.Setup.DownAfter*3/2 + time.Second - 1).Truncate(time.Second)
+}

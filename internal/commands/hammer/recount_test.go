@@ -1,0 +1,248 @@
+package hammer
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+	"time"
+
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/history"
+)
+
+// The recount uses only what the workers saw, and the expiries that the servers set. It shares no code with the checker.
+
+// claim is a grant as its worker saw it.
+type claim struct {
+	got, until time.Duration // until is the end of its lease, or its release
+	used       time.Duration // the last reply of the resource
+	wrote      time.Duration // 0 unless its write was accepted
+	refused    bool
+}
+
+type recountedTry struct {
+	kind           string
+	start          time.Duration
+	struck, repair time.Duration // repair is 0 if we do not repair it
+	holder         *claim
+	isWatched      bool
+}
+
+// recount returns the outcome of each try of a saved run, by kind. It does not tell held from back, slow or partly down.
+func recount(t *testing.T, dir string) map[string][]tally.Outcome {
+	t.Helper()
+	h, err := history.Open(results.HistoryPath(dir))
+	if err != nil {
+		t.Fatal(err)
+	}
+	claims, tries := claimsAndTries(h)
+	outcomes := map[string][]tally.Outcome{}
+	for i, x := range tries {
+		end := h.Events[len(h.Events)-1].T
+		if i+1 < len(tries) {
+			end = tries[i+1].start
+		}
+		later := slices.DeleteFunc(slices.Clone(claims), func(c *claim) bool { return c.got < x.struck || c.got > end })
+		outcomes[x.kind] = append(outcomes[x.kind], x.outcome(later, h.Header.TTL))
+	}
+	return outcomes
+}
+
+func (x recountedTry) outcome(later []*claim, ttl time.Duration) tally.Outcome {
+	busyUntil := x.holder.until
+	if x.kind == "pause" || x.kind == "late-write" {
+		busyUntil = x.holder.used
+	}
+	for _, c := range later {
+		if c.got < busyUntil {
+			return tally.Broke
+		}
+		busyUntil = max(busyUntil, c.until)
+	}
+	var refusedSince time.Duration
+	for _, c := range later {
+		if !c.refused {
+			refusedSince = 0
+			continue
+		}
+		refusedSince = cmp.Or(refusedSince, c.got)
+		if c.got-refusedSince > ttl*3/4 && c.got > x.repair {
+			return tally.Stuck
+		}
+	}
+	switch first := slices.IndexFunc(later, func(c *claim) bool { return c.wrote > 0 }); {
+	case first < 0:
+		return tally.Stuck
+	case x.repair > 0 && (x.isWatched || x.kind == "pause" || x.kind == "late-write") && later[first].wrote > x.repair:
+		return tally.Down
+	}
+	return tally.Held
+}
+
+func claimsAndTries(h *history.History) (claims []*claim, tries []*recountedTry) {
+	byID, byHost := map[int64]*claim{}, map[string]*claim{}
+	leaseEnds := map[string]time.Duration{} // by owner: on a busy machine, a claim may be old when it is recorded
+	number := 0
+	for _, e := range h.Events {
+		switch c := byID[e.Grant]; {
+		case e.Kind == history.Record && e.Change.How == history.ChangeSet && e.Host != "":
+			leaseEnds[e.Owner] = max(leaseEnds[e.Owner], e.Change.Until)
+		case e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK:
+			c = &claim{got: e.T, until: min(e.T+e.Validity, cmp.Or(leaseEnds[e.Owner], e.T+e.Validity))}
+			byID[e.Op], byHost[e.Host] = c, c
+			claims = append(claims, c)
+		case e.Kind == history.Call && e.Do == history.Release:
+			c.until = min(c.until, e.T)
+		case e.Kind == history.Exit:
+			byHost[e.Host].until = min(byHost[e.Host].until, e.T)
+		case e.Kind == history.Return && (e.Do == history.Read || e.Do == history.Write):
+			c.used = e.T
+			c.refused = e.Result == history.Refused
+			if e.Do == history.Write && e.Result == history.OK {
+				c.wrote = e.T
+			}
+		case e.Fault != nil && e.Fault.Step == history.FaultStart:
+			if e.Fault.Try != number {
+				number = e.Fault.Try
+				tries = append(tries, &recountedTry{kind: e.Fault.Row, start: e.T, isWatched: e.Fault.Watch})
+			}
+			x := tries[len(tries)-1]
+			setsTheStage := e.Fault.Name == "cut-replication" || e.Fault.Name == "partition" && x.kind != "partition"
+			if x.holder == nil && !setsTheStage {
+				x.struck, x.holder = e.T, claims[len(claims)-1]
+			}
+		case e.Fault != nil && e.Fault.Step == history.FaultHeal:
+			if x := tries[len(tries)-1]; slices.Contains([]string{"pause", "late-write", "crash", "server-pause", "partition"}, x.kind) {
+				x.repair = cmp.Or(x.repair, e.T)
+			}
+		}
+	}
+	return claims, tries
+}
+
+// checkRecount compares the trials of a row with the recount of its runs.
+func checkRecount(t *testing.T, row *tally.Row, runs []string) {
+	t.Helper()
+	type result struct {
+		kind    string
+		outcome tally.Outcome
+	}
+	surplus := map[result]int{}
+	for _, dir := range runs {
+		for kind, outcomes := range recount(t, dir) {
+			for _, o := range outcomes {
+				surplus[result{kind, o}]--
+			}
+		}
+	}
+	for _, x := range row.Tries {
+		o := x.Outcome
+		if o != tally.Broke && o != tally.Stuck && o != tally.Down {
+			o = tally.Held
+		}
+		surplus[result{x.Kind, o}] += x.N
+	}
+	for r, n := range surplus {
+		if n != 0 {
+			t.Errorf("%s, %s: the table has %+d tries of %s that are %s, beside the recount", row.Lock, row.Guard, n, r.kind, r.outcome)
+		}
+	}
+}
+
+// recountedOutage is what the workers met in one try with their own work, from its start to its repair.
+type recountedOutage struct {
+	kind               string
+	lasted, standstill time.Duration
+	// idleWorkers counts the workers that began no job in the second half.
+	jobs, idleWorkers int
+}
+
+// recountStep is the time between two looks of recountOutages.
+const recountStep = 10 * time.Millisecond
+
+// recountOutages looks at each step of a try whether somebody works, and whether somebody wants to.
+func recountOutages(h *history.History, s tally.Settings) (all []recountedOutage) {
+	steps := int(h.Events[len(h.Events)-1].T/recountStep) + 1
+	isWorking, isWanted := make([]bool, steps), make([]bool, steps)
+	mark := func(steps []bool, from, to time.Duration) {
+		for i := from / recountStep; i <= to/recountStep; i++ {
+			steps[i] = true
+		}
+	}
+	type job struct {
+		worker            string
+		got, wrote, ended time.Duration
+		isVoid, isLost    bool
+	}
+	var jobs []*job
+	byGrant, wantsSince := map[int64]*job{}, map[string]time.Duration{}
+	for _, e := range h.Events {
+		_, wants := wantsSince[e.Host]
+		switch j := byGrant[e.Grant]; {
+		case e.Kind == history.Call && e.Do == history.Acquire && !wants:
+			wantsSince[e.Host] = e.T
+		case e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK:
+			mark(isWanted, wantsSince[e.Host], e.T)
+			delete(wantsSince, e.Host)
+			byGrant[e.Op] = &job{worker: e.Host, got: e.T}
+			jobs = append(jobs, byGrant[e.Op])
+		case e.Kind == history.Return && e.Do == history.Check && e.Result != history.OK:
+			j.isLost = true
+			j.isVoid = j.wrote == 0 && (e.T-j.got < h.Header.TTL/2 || s.MostWork <= h.Header.TTL*9/10)
+		case e.Kind == history.Return && (e.Do == history.Read || e.Do == history.Write):
+			j.isVoid = e.Result != history.OK
+			if e.Do == history.Write {
+				j.wrote = e.T
+			}
+		case e.Kind == history.Call && e.Do == history.Release:
+			j.ended = cmp.Or(j.wrote, e.T)
+		}
+	}
+	for _, since := range wantsSince {
+		mark(isWanted, since, h.Events[len(h.Events)-1].T)
+	}
+	jobs = slices.DeleteFunc(jobs, func(j *job) bool { return j.isVoid || j.ended == 0 })
+	renews := slices.ContainsFunc(h.Events, func(e history.Event) bool { return e.Do == history.Extend })
+	var start time.Duration
+	for _, e := range h.Events {
+		if e.Fault == nil || !e.Fault.Watch {
+			continue
+		}
+		if e.Fault.Step == history.FaultStart || e.Fault.Step == history.FaultProved && e.Fault.Name == "delay" { // the holder waits for the proof
+			start = e.T
+		}
+		if e.Fault.Step != history.FaultHeal {
+			continue
+		}
+		x := recountedOutage{kind: e.Fault.Row, lasted: e.T - start}
+		busy := map[string]bool{}
+		for _, j := range jobs {
+			if end := j.ended; j.got < e.T && end > start {
+				if !renews || j.isLost {
+					end = min(end, j.got+h.Header.TTL)
+				}
+				mark(isWorking, j.got, end)
+			}
+			if start < j.got && j.got <= e.T {
+				x.jobs++
+			}
+			if (start+e.T)/2 < j.got && j.got <= e.T {
+				busy[j.worker] = true
+			}
+		}
+		x.idleWorkers = s.Workers - len(busy)
+		var still time.Duration
+		for i := start/recountStep + 1; i < e.T/recountStep; i++ {
+			switch {
+			case isWorking[i]:
+				still = 0
+			case isWanted[i] || still > 0:
+				still += recountStep
+			}
+			x.standstill = max(x.standstill, still)
+		}
+		all = append(all, x)
+	}
+	return all
+}

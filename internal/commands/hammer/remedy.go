@@ -1,0 +1,143 @@
+package hammer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/workloads/workload"
+)
+
+// This file finds the setting of a client against an outage.
+
+// againstSilence says why a client waits for a server that gives no answer, and names a safe setting against that. It
+// is "" if the client does not wait, or if the lock has no other server.
+func againstSilence(l *lock) string {
+	library, _ := libraries.OfCommand(l.Command) // the column has checked it
+	switch {
+	case l.Servers == 1 || l.System.Service != cluster.KindRedis:
+		return ""
+	case !l.External() && l.System.Redsync && !l.Lock.Breaker && !(l.Lock.FailFast && l.Lock.ContextTimeout):
+		return tally.RedsyncWaits
+	case !l.External():
+		return ""
+	}
+	words := "A client goes on only if each command has a timeout, after which it uses another server."
+	if library == nil {
+		return words
+	}
+	if client, setting, _ := library.Mend(plan.Silent.Name); setting.Code != "" {
+		words += fmt.Sprintf(" In %s, that is %s", client, setting.Code)
+	}
+	return words
+}
+
+// tryRemedies repeats each failover that has kept the workers of a library away, with the setting of its client against that.
+func (c *Call) tryRemedies(ctx context.Context, batch runner.Batch) error {
+	for i, counted := range c.result.Locks() {
+		if end := counted.End(); end != nil && end.Cause == tally.Client {
+			k := counted.FailoverMet()
+			counted.SetRemedy(k, untriedRemedy(c.locks[i], k, counted.Rows[0].Journal))
+		}
+		for _, k := range c.moves() {
+			if ctx.Err() != nil || !counted.Service(k).NeedsRemedy() {
+				continue
+			}
+			remedy, err := c.tryRemedy(ctx, batch, c.locks[i], k)
+			if err != nil {
+				return err
+			}
+			if remedy != nil {
+				counted.SetRemedy(k, remedy)
+			}
+		}
+	}
+	return nil
+}
+
+// usualClients has the most common Redis client of a language, by the start of the name of its interpreter.
+var usualClients = map[string]string{"python": "redis-py", "node": "ioredis", "java": "Lettuce"}
+
+// untriedRemedy is for a lock that we cannot run with the setting. seen may be nil. It returns nil if we know no setting.
+func untriedRemedy(l *lock, k *plan.Kind, seen *tally.Journal) *tally.Remedy {
+	name, isGuess := cmp.Or(seen, &tally.Journal{}).Client, false
+	if library, _ := libraries.OfCommand(l.Command); library != nil {
+		name, _, _ = library.Mend(k.Name)
+	}
+	for interpreter, client := range usualClients {
+		if name == "" && l.External() && strings.HasPrefix(filepath.Base(l.Command[0]), interpreter) {
+			name, isGuess = client, true
+		}
+	}
+	client, setting, known := libraries.MendOf(name, k.Name)
+	if !known {
+		return nil
+	}
+	remedy := remedyOf(client, setting)
+	remedy.NotRun, remedy.Guessed = true, isGuess
+	return remedy
+}
+
+func remedyOf(client string, m libraries.Mend) *tally.Remedy {
+	return &tally.Remedy{Client: client, Code: m.Code, Price: m.Price, Otherwise: m.Otherwise, Caveats: m.Caveats()}
+}
+
+// tryRemedy returns nil if we know nothing about the client.
+func (c *Call) tryRemedy(ctx context.Context, batch runner.Batch, l *lock, k *plan.Kind) (*tally.Remedy, error) {
+	library, _ := libraries.OfCommand(l.Command) // the column has checked it
+	if library == nil {
+		return untriedRemedy(l, k, nil), nil
+	}
+	client, setting, known := library.Mend(k.Name)
+	if !known {
+		return nil, nil
+	}
+	remedy := remedyOf(client, setting)
+	if remedy.Code == "" {
+		return remedy, nil
+	}
+	remedy.Lock = withOptions(l.Text, setting.Options)
+	changed, err := parseLocks([]string{remedy.Lock}, c.servers)
+	if err != nil {
+		return nil, err
+	}
+	j := &job{lock: changed[0]}
+	j.lock.Name = l.Name
+	s, err := c.experiment(j.lock, c.roundOf(k, 1), "mended-"+k.Name, workload.None)
+	if err != nil {
+		return nil, err
+	}
+	j.assign(s, 1)
+	err = runAndCheck(ctx, batch, []*job{j})
+	if errors.Is(err, runner.ErrCommand) { // this version of the client lacks the setting
+		return remedy, nil
+	}
+	if err := errors.Join(err, j.count()); err != nil {
+		return nil, err
+	}
+	if j.counts != nil && j.counts.Gap == nil {
+		remedy.With = j.counts.Service[k.Name]
+	}
+	remedy.Untested = remedy.With == nil
+	return remedy, j.savePage(batch.Dir)
+}
+
+// withOptions returns the text of a library with options, in place of those of the same names.
+func withOptions(text string, options []string) string {
+	parts := strings.Split(text, ":")
+	for _, option := range options {
+		name, _, _ := strings.Cut(option, "=")
+		parts = slices.DeleteFunc(parts, func(part string) bool { return strings.HasPrefix(part, name+"=") })
+		parts = append(parts, option)
+	}
+	return strings.Join(parts, ":")
+}

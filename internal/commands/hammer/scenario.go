@@ -1,0 +1,139 @@
+package hammer
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/faults"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history"
+	"lockchaos/workloads/workload"
+)
+
+// This file has the steps by which Call.experiment writes a scenario.
+
+const about = "workers hammer the resource under one plan of faults"
+
+func (c *Call) serversAndClient(l *lock, r round, name string, guards []string) *scenario.Scenario {
+	s := l.Scenario()
+	s.Name, s.About, s.MadeBy = l.Name+"/"+name, about, string(results.KindHammer)
+	if r.isRandom {
+		s.About = tally.RandomAbout
+	}
+	s.Guards, s.Control = guards, scenario.NoControl
+	s.Lock.TTL = locks.Duration(c.timesIn(r.alone()).TTL)
+	if needsSlowerTries(s.Lock) {
+		s.Lock.TimeoutFactor = new(shortestTry.Seconds() / s.Lock.TTL.D().Seconds())
+	}
+	if l.AddedToken && !slices.ContainsFunc(guards, c.checksTokens) {
+		s.Lock.Token = l.OwnOptions.Token
+	}
+	return &s
+}
+
+func (c *Call) addWorkers(s *scenario.Scenario, r round) {
+	set := c.result.Settings
+	s.Hosts = set.Workers
+	s.Workload = scenario.Workload{
+		Kind: set.Workload, Discipline: history.ChecksLease, Rounds: 1, For: locks.Duration(r.length), Work: workTimes(set, r.number),
+	}
+	s.Workload.Rivals = true
+	if c.workload.Size != nil { // its rounds are short, and each needs a write
+		s.Workload.Rounds = max(1, surely*(holdsForAWrite(set)-1)/set.Workers)
+	}
+	setTempo(&s.Workload, set)
+}
+
+// surely is how many times the expected number of holds are needed, so that chance does not leave a run without a write.
+const surely = 12
+
+// holdsForAWrite returns about how many holds it takes until one ends within its lease.
+func holdsForAWrite(s tally.Settings) int {
+	if s.MostWork <= s.TTL || s.LeastWork >= s.TTL {
+		return 1
+	}
+	return int(min(20, 1+(s.MostWork-s.LeastWork)/(s.TTL-s.LeastWork)))
+}
+
+// addFaults numbers the tries of a round from 1.
+func (c *Call) addFaults(s *scenario.Scenario, l *lock, r round) {
+	s.Faults = r.drawn
+	for i, f := range r.faults {
+		s.Faults = append(s.Faults, f.Specs(i+1, c.timesIn(r.alone()), l.target())...)
+		if f.Start() == 0 {
+			continue
+		}
+		for _, worker := range s.HostNames() {
+			first := faults.Point{Host: worker, Do: history.Acquire, Before: true, Nth: 1}
+			s.Order = append(s.Order, faults.NotBefore(first, f.Start()))
+		}
+	}
+}
+
+// leastPatience outlasts the timeouts and retries of common clients.
+const leastPatience = 20 * time.Second
+
+// addTimeLimits says when a run is given up.
+func (c *Call) addTimeLimits(s *scenario.Scenario, l *lock, r round) {
+	set, ttl := c.result.Settings, s.Lock.TTL.D()
+	end := c.lasts(r) + time.Duration((1+s.Workload.Rounds)*set.Workers+len(r.faults))*set.MostWork // each fault waits for the work of a holder
+	if r.movesAddress() || c.staging != nil {                                                       // a worker that never comes back, or whose client ends its process, is a result
+		s.Workload.Patient, s.Lock.MayEnd = true, l.External()
+		s.Deadline = locks.Duration(end + max(tally.Patience, 3*ttl) + 4*c.stagingSpacing())
+		return
+	}
+	patience := max(surely*max(ttl, set.MostWork), leastPatience) * time.Duration(holdsForAWrite(set))
+	patience = max(patience, l.Timers().Recovery()+leastPatience/2)
+	s.Deadline = locks.Duration(end + patience)
+	for _, f := range s.Faults {
+		s.Deadline += f.Most
+	}
+	if c.workload.Size == nil { // other data is full after a few writes
+		s.Workload.Recover = locks.Duration(patience)
+		s.Deadline += locks.Duration(time.Duration(len(r.faults)) * patience)
+	}
+}
+
+// addExpectations allows any outcome, except wrong data behind a guard.
+func (c *Call) addExpectations(s *scenario.Scenario) {
+	s.Expect = map[string]scenario.Expect{}
+	for _, guard := range s.Guards {
+		e := scenario.Expect{Outcome: scenario.AnyOutcome, May: []string{checker.Lockout, checker.SleepingWaiter}}
+		if form, _ := c.workload.Form(guard); protects(form) {
+			e.Never = c.damages()
+		}
+		s.Expect[guard] = e
+	}
+}
+
+func (c *Call) damages() []string {
+	all := []string{checker.LostUpdate}
+	for _, rule := range c.workload.Invariants {
+		if !rule.Cost {
+			all = append(all, rule.ID)
+		}
+	}
+	return all
+}
+
+// shortestTry is the least time that redsync gets for one try. By default it gets a twentieth of the lease, which is
+// short here. On a busy machine, each timeout would close five connections, and opening them would fail the next try.
+const shortestTry = 150 * time.Millisecond
+
+func needsSlowerTries(l scenario.Lock) bool {
+	usesDefault := l.Topology().Redsync && l.System != locks.External && l.TimeoutFactor == nil
+	return usesDefault && l.TTL.D()/20 < shortestTry
+}
+
+func (c *Call) checksTokens(guard string) bool {
+	form, _ := c.workload.Form(guard)
+	return form.Relies == workload.Tokens
+}
+
+func protects(f workload.Form) bool {
+	return f.Relies == workload.Tokens || f.Relies == workload.Itself
+}

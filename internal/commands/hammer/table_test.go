@@ -1,0 +1,180 @@
+package hammer
+
+import (
+	"context"
+	"errors"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/cluster/sim"
+	"lockchaos/internal/cluster/sim/vtime"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/testkit/testtier"
+)
+
+// This file tests that the table is true at other settings than ours.
+
+func unguarded(faults string, locks ...string) Options {
+	o := options(0, faults, locks...)
+	o.Guards = []string{"none"}
+	return o
+}
+
+func TestTheTableAtAUsersSettings(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	for name, x := range map[string]struct {
+		faults, lock string
+		change       func(*Options)
+		code         int
+		says         []string
+	}{
+		"a replica's later expiry is no overwrite": {"clock-jump", "sentinel", func(o *Options) { o.Work = "0s-2s" }, 0, []string{"jumps broke"}},
+		"a master without replicas refuses the release": {"lagging-crash", "sentinel:hardened", func(o *Options) {
+			o.TTL, o.Work, o.Workers, o.DownAfter = 2*time.Second, "0s-1s", 10, 5*time.Second
+		}, 0, []string{"replicas lag down", "even before its master dies"}},
+		"a rest is no crawl, although the fault comes first": {"partition", "single", func(o *Options) {
+			o.Workload, o.TTL, o.Work, o.Rest, o.Workers = "payment", 4*time.Second, "100ms", time.Second, 4
+		}, 0, []string{"splits 3 of 4 down"}},
+		"work beyond the lease is said": {"holder-crash", "single", func(o *Options) {
+			o.TTL, o.Work = 2*time.Second, "0s-4s"
+		}, 0, []string{"works beside the next holder"}},
+		"a slow answer is service": {"delay", "single", func(o *Options) {
+			o.TTL, o.Work, o.Rest, o.Workers = 2600*time.Millisecond, "1.5s", 0, 7
+		}, 0, []string{"is slow held"}},
+		"a rival slips in before the cut": {"server-pause,minority-restart,late-write", "redlock:retry_delay=20ms", func(o *Options) {
+			o.Seed, o.Workload, o.TTL, o.Work, o.Workers = 1411, "gift-card", 4500*time.Millisecond, "90ms", 4
+		}, 0, []string{"disk lost broke"}},
+		"a renewal on the old master takes nothing again": {"partition", "sentinel:watchdog=true", func(o *Options) {
+			o.Workload, o.TTL, o.Work, o.Workers = "sessions", 2*time.Second, "8s", 3
+		}, 0, []string{"splits broke"}},
+		"a new worker knows its stream": {"holder-crash", "single", func(o *Options) { o.Workload = "sessions" }, 0, []string{"dies back in 1.0 s"}},
+		"a resting rival asks": {"restart,clock-jump", "redlock:tries=1", func(o *Options) {
+			o.Work, o.Rest, o.Workers = "200ms", time.Second, 2
+		}, 0, []string{"disk lost holder has all servers held", "jumps holder has all servers held"}},
+		"a greedy worker gives way": {"minority-clock", "redlock", func(o *Options) {
+			o.TTL, o.Work, o.Rest, o.Workers = 18*time.Second, "3.8s", 0, 2
+		}, 0, []string{"bare majority, then clock jump broke"}},
+		"a failover outlasts the lease":    {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a server dies back in 30.", "Down-after is 30 s"}},
+		"the lease outlasts a failover":    {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"back in 60.0 s", "the failover took 3"}},
+		"replicas lag for a slow failover": {"lagging-crash", "sentinel", func(o *Options) { o.DownAfter = 10 * time.Second }, 0, []string{"replicas lag not at 1 s", "was tried with a lease of 16 s"}},
+		"replicas lag for a long lease":    {"lagging-crash", "sentinel", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"replicas lag broke 2 of 2"}},
+		"a split leaves one worker":        {"partition", "single", func(*Options) {}, 0, []string{"splits 4 of 5 down"}},
+		"redsync crawls": {"server-pause", "redlock", func(o *Options) { o.TTL, o.Work = 8*time.Second, "200ms" }, 0,
+			[]string{"× slower", "stretch one hold to 6.8 s (--work: 0.2 s)"}},
+		"a lock that renews":        {"pause,crash", "single:watchdog=true", func(o *Options) { o.Work = "1500ms" }, 0, []string{"paused broke", "dies down"}},
+		"no work fits into a lease": {"pause", "single", func(o *Options) { o.Work = "1500ms" }, 2, []string{"--work outlasted each lease of 1 s"}},
+		"tokens catch up by luck": {"restart", "single", func(o *Options) { o.Workload, o.Guards = "payment", []string{"fence"} }, 0,
+			[]string{"caught up only by luck", "shows no guard that stays right"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := unguarded(x.faults, x.lock)
+			x.change(&o)
+			c, _ := simulated(t, o, nil)
+			expect(t, c, x.code, x.says...)
+		})
+	}
+}
+
+// With workers that ask at once, many holders have a bare majority by themselves.
+func TestARowOfRedlockHasItsCondition(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	o := unguarded("restart,minority-restart", "redlock:tries=1")
+	o.Workers, o.Rest = 10, 0
+	c, _ := simulated(t, o, nil)
+	expect(t, c, results.ExitExpected, "holder has all servers held holder has a bare majority broke", "had a bare majority, 3 of 5")
+	if row := c.result.Rows[0]; row.Bare == 0 || row.Bare >= row.Won {
+		t.Errorf("%d of %d holders had a bare majority", row.Bare, row.Won)
+	}
+	if text := said(t, c); strings.Contains(text, " wrong\n") || strings.Contains(text, "a second") && strings.Contains(text, "Increments") {
+		t.Errorf("with faults, the counts belong on the page:\n%s", text)
+	}
+}
+
+// The server comes back empty after the stretched hold, but within the lease.
+func TestAHoldThatEndsTooSoonIsNoEvidence(t *testing.T) {
+	t.Parallel()
+	o := unguarded("restart", "single:restart_delay=8600ms")
+	o.TTL, o.Workers = 10*time.Second, 2
+	c, err := Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	early := plan.Fault{Kind: plan.Restart, At: time.Second, Moment: 100 * time.Millisecond}
+	batch, _ := c.Batch()
+	batch.Dir, batch.World = t.TempDir(), runner.Simulated
+	batch.Jobs, batch.Around = 1, func(run func()) { vtime.Bubble(t, run) }
+	meter := startMeter(nil, c.result, estimate{}, io.Discard, 0)
+	defer meter.stop()
+	if err := c.play(t.Context(), batch, c.jobsOf(round{faults: []plan.Fault{early, early.Watched()}}), meter); err != nil {
+		t.Fatal(err)
+	}
+	expect(t, c, results.ExitInconclusive, "disk lost untested", "only after the holder had finished")
+}
+
+type cannotRepair struct{ *sim.Cluster }
+
+func (cannotRepair) StartNode(context.Context, string) (string, error) {
+	return "", errors.New("the agent is gone")
+}
+
+func TestOurFailedRepairBlamesNoLock(t *testing.T) {
+	t.Parallel()
+	o := unguarded("crash", "single")
+	o.For = 4 * time.Second
+	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return cannotRepair{c} })
+	expect(t, c, results.ExitInconclusive, "a server dies untested", "the agent is gone")
+	if c.result.Rows[0].IsStuck() || c.result.Locks()[0].Cell(plan.Crash).WorstWork() != tally.Untested {
+		t.Error(said(t, c))
+	}
+}
+
+// oneAtATime is a world with servers for only one run.
+type oneAtATime struct {
+	runner.World
+	isTaken *bool
+}
+
+func (w oneAtATime) Reserve(ctx context.Context, _ cluster.Spec) (runner.World, func(), error) {
+	if *w.isTaken {
+		return nil, nil, ctx.Err()
+	}
+	*w.isTaken = true
+	return w.World, func() { *w.isTaken = false }, nil
+}
+
+func TestRunsThatWaitForServersTakeLonger(t *testing.T) {
+	o := Defaults()
+	o.Faults = []string{"pause"}
+	c, err := Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	batch, _ := c.Batch()
+	together := c.expectedTime(batch)
+	batch.World = oneAtATime{isTaken: new(bool)}
+	if apart := c.expectedTime(batch); apart != 9*together {
+		t.Errorf("nine runs take %s at once, and %s one after the other", together, apart)
+	}
+}
+
+func TestAnInterruptKeepsARealError(t *testing.T) {
+	stop, broken := errors.New("interrupted"), errors.New("disk full")
+	ctx, cancel := context.WithCancelCause(t.Context())
+	cancel(stop)
+	for _, err := range []error{nil, context.Canceled, stop} {
+		if got := withInterrupt(ctx, err); got.Error() != stop.Error() {
+			t.Errorf("%v becomes %q", err, got)
+		}
+	}
+	if got := withInterrupt(ctx, broken); !errors.Is(got, stop) || !errors.Is(got, broken) {
+		t.Error(got)
+	}
+}

@@ -1,0 +1,109 @@
+package hammer
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"os"
+	"time"
+
+	"lockchaos/faults"
+	"lockchaos/internal/commands/hammer/answer"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/history"
+)
+
+// tail reads a history while it is written.
+type tail struct {
+	path  string
+	file  *os.File
+	lines *bufio.Reader
+	begun []byte // a line that is not complete yet
+
+	job    *job
+	opened time.Time
+
+	answer.Glimpse
+	hasAnswer bool          // from the resource
+	isShared  bool          // the lock may have several holders
+	grant     int64         // the latest one
+	latest    time.Duration // the run's time at the last decoded line
+	// These describe the latest fault.
+	kind, noun string
+	try        int
+}
+
+func (t *tail) read() {
+	if t.file == nil {
+		f, err := os.Open(t.path)
+		if err != nil { // the run has not begun
+			return
+		}
+		t.file, t.lines, t.opened = f, bufio.NewReader(f), time.Now()
+	}
+	for {
+		part, err := t.lines.ReadBytes('\n')
+		t.begun = append(t.begun, part...)
+		if err != nil {
+			return
+		}
+		t.count(t.begun)
+		t.begun = t.begun[:0]
+	}
+}
+
+// count decodes only the lines that count. Each other line would take time from the runs.
+func (t *tail) count(line []byte) {
+	has := func(text string) bool { return bytes.Contains(line, []byte(text)) }
+	var e struct {
+		T            time.Duration
+		Grant, Value int64
+		Fault        history.FaultStep
+	}
+	decode := func() { _ = json.Unmarshal(line, &e) } // the recorder has written it
+	switch isOK := has(`"result":"ok"`); {
+	case has(`"kind":"return","do":"acquire"`) && isOK:
+		decode()
+		t.grant = e.Grant
+	case has(`"kind":"return","do":"read"`):
+		t.hasAnswer = true
+	case has(`"kind":"return","do":"write"`) && (isOK || has(`"result":"refused"`)):
+		decode()
+		t.Broke[t.kind] = t.Broke[t.kind] || e.Grant != t.grant && !t.isShared
+		if isOK {
+			t.Added++
+			t.Value = max(t.Value, e.Value)
+		}
+	case has(`"kind":"fault"`) && has(`"step":"start"`):
+		decode()
+		t.begin(e.Fault)
+	case has(`"kind":"announce"`):
+		t.isShared = has(`"permits"`)
+	}
+	t.latest = max(t.latest, e.T)
+}
+
+func (t *tail) begin(f history.FaultStep) {
+	k, _ := faults.Find(f.Name)
+	t.kind, t.noun, t.try = f.Row, k.Noun, f.Try
+	if staged := plan.Find(f.Row); staged != nil && staged != plan.Random {
+		t.noun = staged.Row
+	}
+	if _, isKnown := t.Broke[t.kind]; !isKnown {
+		t.Broke[t.kind] = false
+	}
+}
+
+// position returns how much of its planned time the run has behind it. It stands still while the next fault is overdue.
+func (t *tail) position(length time.Duration) time.Duration {
+	if t.file == nil {
+		return 0
+	}
+	for _, f := range t.job.round.faults[min(t.try, len(t.job.round.faults)):] {
+		if f.Kind.AppliesTo(t.job.lock.target()) {
+			length = f.At
+			break
+		}
+	}
+	return min(time.Since(t.opened), length)
+}

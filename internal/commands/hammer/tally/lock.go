@@ -1,0 +1,145 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/report/stats"
+)
+
+// Lock is one column of the answer. Its runs with each guard all count.
+type Lock struct {
+	Name, Series string
+	Setup
+	Rows []*Row
+}
+
+// Locks returns the locks in the order of the rows.
+func (r *Result) Locks() (all []*Lock) {
+	for _, row := range r.Rows {
+		i := slices.IndexFunc(all, func(l *Lock) bool { return l.Name == row.Lock })
+		if i < 0 {
+			i, all = len(all), append(all, &Lock{Name: row.Lock, Series: row.Series, Setup: row.Setup})
+		}
+		all[i].Rows = append(all[i].Rows, row)
+	}
+	return all
+}
+
+// Kinds returns the kinds of fault that were planned, or that took effect on any lock.
+func (r *Result) Kinds() []*plan.Kind {
+	return slices.DeleteFunc(plan.Kinds(), func(k *plan.Kind) bool {
+		tookEffect := slices.ContainsFunc(r.Rows, func(row *Row) bool { return row.Faults[k.Name] > 0 })
+		return !tookEffect && !slices.Contains(r.Settings.Faults, k.Name)
+	})
+}
+
+// Applies reports whether the lock has the parts that a kind of fault hits.
+func (l *Lock) Applies(k *plan.Kind) bool { return !slices.Contains(l.NotApplicable, k.Name) }
+
+// Rate returns how many faults of a kind broke the lock, and how many it got.
+func (l *Lock) Rate(k *plan.Kind) stats.Rate {
+	broken, all := 0, 0
+	for _, row := range l.Rows {
+		broken += row.Broken[k.Name]
+		all += row.Faults[k.Name]
+	}
+	return stats.NewRate(min(broken, all), all)
+}
+
+// UndisturbedRate is like Rate, without the faults that this machine has hindered.
+func (l *Lock) UndisturbedRate(k *plan.Kind) stats.Rate {
+	rate := l.Rate(k)
+	for _, row := range l.Rows {
+		rate.N -= row.HinderedBroken[k.Name]
+		rate.Of -= row.Hindered[k.Name]
+	}
+	return stats.NewRate(max(0, min(rate.N, rate.Of)), max(0, rate.Of))
+}
+
+// Incidents returns the number of incidents of a kind.
+func (l *Lock) Incidents(kind string) (n int) {
+	for _, row := range l.Rows {
+		n += row.Incidents[kind].N
+	}
+	return n
+}
+
+// Example returns an incident of a kind from the first row that has one, or nil.
+func (l *Lock) Example(kind string) (x *Incident) {
+	for _, row := range l.Rows {
+		x = cmp.Or(x, row.Example(kind))
+	}
+	return x
+}
+
+// Example returns the first incident of a kind with a loss, or else the first one. It is nil if there is none.
+func (c *Counts) Example(kind string) (first *Incident) {
+	for i, x := range c.Examples {
+		if x.Kind == kind && (first == nil || first.Lost <= 0 && x.Lost > 0) {
+			first = &c.Examples[i]
+		}
+	}
+	return first
+}
+
+// Outage returns the longest time in which nobody got the lock.
+func (l *Lock) Outage() (longest time.Duration) {
+	for _, row := range l.Rows {
+		longest = max(longest, row.Outage.Length)
+	}
+	return longest
+}
+
+// Service returns the times without service after a kind of failover, or nil.
+func (l *Lock) Service(k *plan.Kind) (sum *Service) {
+	for _, row := range l.Rows {
+		sum = sum.with(row.Service[k.Name])
+	}
+	return sum
+}
+
+// Remedy returns the setting against a kind of failover, or nil.
+func (l *Lock) Remedy(k *plan.Kind) *Remedy { return l.Rows[0].Remedies[k.Name] }
+
+// SetRemedy sets what Remedy returns.
+func (l *Lock) SetRemedy(k *plan.Kind, m *Remedy) {
+	if l.Rows[0].Remedies == nil {
+		l.Rows[0].Remedies = map[string]*Remedy{}
+	}
+	l.Rows[0].Remedies[k.Name] = m
+}
+
+// Mistakes returns the first mistake of each name.
+func (l *Lock) Mistakes() (all []Mistake) {
+	for _, row := range l.Rows {
+		for _, m := range row.Mistakes {
+			addByName(&all, m)
+		}
+	}
+	return all
+}
+
+// HasRun reports whether a run of the lock counts.
+func (l *Lock) HasRun() bool {
+	return slices.ContainsFunc(l.Rows, func(row *Row) bool { return row.Runs > 0 })
+}
+
+// Lock returns the lock of a name. The result must have it.
+func (r *Result) Lock(name string) *Lock {
+	all := r.Locks()
+	return all[slices.IndexFunc(all, func(l *Lock) bool { return l.Name == name })]
+}
+
+// IsSound reports whether the runs of a lock show what faults do to it, and not what is wrong with it or with the test.
+func (r *Result) IsSound(l *Lock) bool {
+	fails := func(row *Row) bool {
+		p, _ := row.Failure()
+		isStranded := row.Stranded != nil && !slices.Contains(r.Accept, NeverBack)
+		return isStranded || p != nil && !(row.Guarded && row.Wrong != nil)
+	}
+	isOpen := func(m Mistake) bool { return !r.Accepts(m) }
+	return !slices.ContainsFunc(l.Rows, fails) && !slices.ContainsFunc(l.Mistakes(), isOpen) && len(r.OpenDoubts(l))+len(r.Untested(l)) == 0
+}

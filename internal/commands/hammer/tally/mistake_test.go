@@ -1,0 +1,78 @@
+package tally
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"lockchaos/checker"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/testkit/notation"
+)
+
+// neverReleases returns a history in which each of n releases leaves its lock, and the machine stalls at these times.
+func neverReleases(n int, stalls ...int) string {
+	lines := []string{"warmup"}
+	for i := range n {
+		at := 1000 * (i + 1)
+		lines = append(lines,
+			fmt.Sprintf("%d.5 record n1 set w1 until=%d owner=o%d by=w1", at, at+300, i), fmt.Sprintf("%d record n1 expire owner=o%d", at+301, i),
+			fmt.Sprintf("%d-%d w1 acquire ok owner=o%d", at, at+1, i), fmt.Sprintf("%d-%d w1 release ok", at+10, at+11),
+			fmt.Sprintf("%d-%d w2 acquire refused", at+50, at+51))
+	}
+	for _, at := range stalls {
+		lines = append(lines, fmt.Sprintf("%d stall 200", at))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func TestABusyMachineLeavesOnlyADoubt(t *testing.T) {
+	for _, c := range []struct {
+		name, history string
+		accept        []string
+		code          int
+	}{
+		{"a calm machine", neverReleases(1), nil, results.ExitUnexpected},
+		{"a stall at another time", neverReleases(1, 3000), nil, results.ExitInconclusive},
+		{"a stall at that time", neverReleases(1, 1100), nil, results.ExitExpected},
+		{"a stall at each of three times", neverReleases(3, 1100, 2100, 3100), nil, results.ExitInconclusive},
+		{"the same, accepted", neverReleases(3, 1100, 2100, 3100), []string{checker.Orphan}, results.ExitExpected},
+	} {
+		h := notation.Parse(t, "== "+c.name+"\n"+c.history)[0].H
+		v, err := checker.Judge(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		counts, err := Count(Run{History: h, Verdict: v})
+		if err != nil {
+			t.Fatal(err)
+		}
+		row := &Row{Lock: "mine"}
+		row.Add(counts)
+		if d := (&Result{Rows: []*Row{row}, Accept: c.accept}).Describe(); d.ExitCode != c.code {
+			t.Errorf("%s: exit code %d, want %d: %+v", c.name, d.ExitCode, c.code, d.Checks)
+		}
+	}
+}
+
+func TestASessionThatAFaultEndsIsNoMistake(t *testing.T) {
+	const fault = "11 fault f1 pause-node start n1\n12 fault f1 pause-node proved n1\n200 fault f1 pause-node heal n1\n201 fault f1 pause-node healed n1\n"
+	for _, c := range []struct {
+		lease, fault string
+		mistakes     int
+	}{{"session=1", fault, 0}, {"session=1", "", 1}, {"until=50", fault, 1}} {
+		h := notation.Parse(t, "== late\ndiscipline=checks-lease\n10.5 record n1 set w1 owner=a "+c.lease+"\n50 record n1 expire owner=a\nwarmup\n"+
+			c.fault+"10-11 w1 acquire ok owner=a\n250-251 w1 check ok\n252-253 w1 release lost")[0].H
+		v, err := checker.Judge(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		counts, err := Count(Run{History: h, Verdict: v})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(counts.Mistakes) != c.mistakes {
+			t.Errorf("%s, with a fault %t: %v", c.lease, c.fault != "", counts.Mistakes)
+		}
+	}
+}

@@ -1,0 +1,166 @@
+package tally
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/internal/history"
+)
+
+// Plot is the course of one run, or of several in a row.
+type Plot struct {
+	Length time.Duration `json:"length"`
+	Step   time.Duration `json:"step"`
+	Points []Point       `json:"points"`
+	// Wrong has the time in milliseconds and the value of each wrong write. A long call keeps one for each step.
+	Wrong [][2]int64 `json:"wrong,omitempty"`
+	// Refused is the same for the reads and writes that the guard refused. It has one for each step.
+	Refused [][2]int64 `json:"refused,omitempty"`
+	// Standstills is empty if the plot is Crowded.
+	Standstills []Standstill `json:"standstills,omitempty"`
+	Waits       Waits        `json:"waits,omitzero"`
+	// Bands is empty if the plot is Crowded: it has too many faults to show them.
+	Bands   []Band `json:"bands,omitempty"`
+	Crowded bool   `json:"crowded,omitempty"`
+}
+
+// Point has the accepted writes and the value at the end of one step. Its third number is the longest time that a
+// worker needed to get the lock in this step, in milliseconds.
+type Point [3]int64
+
+func (p Point) Added() int64 { return p[0] }
+func (p Point) Value() int64 { return p[1] }
+
+// Band is a fault with a proven effect, until it has healed.
+type Band struct {
+	Kind string        `json:"kind"`
+	From time.Duration `json:"from"`
+	To   time.Duration `json:"to"`
+}
+
+// Standstill is a time in which the work was down or stuck.
+type Standstill struct {
+	Outcome Outcome       `json:"outcome"`
+	From    time.Duration `json:"from"`
+	To      time.Duration `json:"to"`
+}
+
+const (
+	firstStep = 100 * time.Millisecond
+	maxPoints = 500
+	maxBands  = 50
+)
+
+// stepFor returns the shortest step that covers a time with most points. Each longer step is twice a shorter one.
+func stepFor(length, first time.Duration, most int) time.Duration {
+	step := first
+	for int(length/step) >= most {
+		step *= 2
+	}
+	return step
+}
+
+func newPlot(length time.Duration) Plot {
+	p := Plot{Length: length, Step: stepFor(length, firstStep, maxPoints), Waits: newWaits(length)}
+	p.Points = make([]Point, length/p.Step+1)
+	return p
+}
+
+func (c *analyser) plot() Plot {
+	p := newPlot(c.workEnd())
+	at := func(t time.Duration) *Point { return &p.Points[min(t, p.Length)/p.Step] }
+	for i, e := range c.lock.Resource.Accepted {
+		t, value := c.meter.TimeOfEffect(e), c.r.Rules.Shown(e.Event.Value)
+		point := at(t)
+		point[0], point[1] = int64(i+1), value
+		if c.harm(e) > 0 {
+			p.Wrong = append(p.Wrong, [2]int64{t.Milliseconds(), value})
+		}
+	}
+	for _, e := range c.r.Ledger {
+		if e.Event.Result == history.Refused {
+			p.Refused = append(p.Refused, [2]int64{c.meter.TimeOfEffect(e).Milliseconds(), c.r.Rules.Shown(e.Event.Value)})
+		}
+	}
+	for i := 1; i < len(p.Points); i++ {
+		if p.Points[i].Added() < p.Points[i-1].Added() { // no write came in this step
+			p.Points[i] = p.Points[i-1]
+		}
+	}
+	for o, asked := range c.firstTries() {
+		wait, point := o.Ret.T-asked, at(o.Ret.T)
+		point[2] = max(point[2], wait.Milliseconds())
+		p.Waits.add(o.Ret.T, wait)
+	}
+	p.Waits.summarise()
+	for _, f := range c.faults {
+		if f.tookEffect() && !c.isRandom { // random faults would cover the plot
+			p.Bands = append(p.Bands, c.band(f))
+		}
+	}
+	return p
+}
+
+func (c *analyser) band(f *fault) Band {
+	return Band{f.kind.Name, f.start().T, c.r.TimeOf(f.until(c.r))}
+}
+
+// addPlot appends the plot of a run. The counts must not have this run yet.
+func (c *Counts) addPlot(run *Counts) {
+	old, next := c.Plot, run.Plot
+	if c.Runs == 0 {
+		c.Plot = next
+		c.Plot.thinOut()
+		return
+	}
+	p := newPlot(old.Length + next.Length)
+	p.Crowded = old.Crowded
+	filled := p.place(old, 0, Point{}, 0)
+	p.place(next, old.Length, Point{c.Added, c.Value}, filled)
+	p.Waits.summarise()
+	p.thinOut()
+	if c.Runs == 1 {
+		c.first = &old
+	}
+	if p.Crowded || len(p.Bands) > maxBands {
+		p.Bands, p.Standstills = nil, nil
+		p.Crowded, c.FirstPlot = true, c.first
+	}
+	c.Plot = p
+}
+
+// place copies a plot into p, from the time start and the counts of base on. filled is the last point of p so far,
+// before and after the call.
+func (p *Plot) place(part Plot, start time.Duration, base Point, filled int) int {
+	for i, point := range part.Points {
+		last := min(time.Duration(i+1)*part.Step-1, part.Length)
+		for to := int((start + last) / p.Step); filled < to; filled++ {
+			p.Points[filled+1] = Point{p.Points[filled].Added(), p.Points[filled].Value()}
+		}
+		p.Points[filled] = Point{base.Added() + point.Added(), base.Value() + point.Value(), max(p.Points[filled][2], point[2])}
+	}
+	for _, w := range part.Wrong {
+		p.Wrong = append(p.Wrong, [2]int64{start.Milliseconds() + w[0], base.Value() + w[1]})
+	}
+	for _, w := range part.Refused {
+		p.Refused = append(p.Refused, [2]int64{start.Milliseconds() + w[0], base.Value() + w[1]})
+	}
+	for _, s := range part.Standstills {
+		p.Standstills = append(p.Standstills, Standstill{s.Outcome, start + s.From, start + s.To})
+	}
+	for _, b := range part.Bands {
+		p.Bands = append(p.Bands, Band{b.Kind, start + b.From, start + b.To})
+	}
+	p.Waits.place(part.Waits, start)
+	return filled
+}
+
+// thinOut limits the marks of wrong and refused writes.
+func (p *Plot) thinOut() {
+	step := max(1, p.Step.Milliseconds())
+	isSameStep := func(a, b [2]int64) bool { return a[0]/step == b[0]/step }
+	p.Refused = slices.CompactFunc(p.Refused, isSameStep)
+	if len(p.Wrong) > maxPoints {
+		p.Wrong = slices.CompactFunc(p.Wrong, isSameStep)
+	}
+}

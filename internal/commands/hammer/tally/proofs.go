@@ -1,0 +1,111 @@
+package tally
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/targets"
+)
+
+// This file tells how the faults of an exhibit were made, and what we then observed.
+
+// proofs has a sentence for each step of some faults, in the order of time.
+func (c *analyser) proofs(faults ...*fault) (all []string) {
+	said := map[*history.Event]string{}
+	var steps []*history.Event
+	for _, f := range faults {
+		for _, p := range f.parts {
+			for _, e := range p.Steps {
+				said[e] = c.onStep(p, e.Fault)
+				if said[e] != "" {
+					steps = append(steps, e)
+				}
+			}
+		}
+	}
+	slices.SortFunc(steps, func(a, b *history.Event) int { return cmp.Compare(a.Seq, b.Seq) })
+	for _, e := range steps {
+		all = append(all, fmt.Sprintf("At %s, %s.", duration.Exact(e.T.Round(time.Millisecond)), said[e]))
+	}
+	return all
+}
+
+// deeds says what chaos does at the start and at the end of the faults that a hammer stages.
+var deeds = map[string][2]string{
+	"pause-host":      {"paused %s", "let %s go on"},
+	"pause-node":      {"froze the server %s", "let %s go on"},
+	"kill-host":       {"killed %s", "replaced %s"},
+	"crash-node":      {"killed the server %s", "started %s again"},
+	"restart-node":    {"restarted the server %s", "ended the restart of %s"},
+	"clock-jump":      {"moved the clock of %s", "reset the clock of %s"},
+	"cut-replication": {"cut off the replicas %s", "connected %s again"},
+	"partition":       {"cut %s", "repaired %s"},
+	"hold":            {"held back messages on %s", "delivered the messages on %s"},
+	"reset":           {"broke the connections on %s", "left %s alone"},
+}
+
+func (c *analyser) onStep(p *facts.Fault, step *history.FaultStep) string {
+	deed, isKnown := deeds[p.Name]
+	whom := strings.ReplaceAll(targets.Words(p.Targets), ">", "→")
+	if !isKnown {
+		deed, whom = [2]string{"caused %s", "ended %s"}, nounOf(p)
+	}
+	isOnRealLinks := strings.Contains(strings.Join(p.Targets, ""), ">") && c.History.Header.World != scenario.Simulation
+	switch {
+	case step.Step == history.FaultStart && isOnRealLinks:
+		return "chaos " + fmt.Sprintf(deed[0], whom) + ", through Toxiproxy"
+	case step.Step == history.FaultStart:
+		return "chaos " + fmt.Sprintf(deed[0], whom)
+	case step.Step == history.FaultHeal:
+		return "chaos " + fmt.Sprintf(deed[1], whom)
+	case step.Proof == "":
+		return ""
+	case step.Step == history.FaultProved || step.Step == history.FaultHealed:
+		return "chaos saw that " + observed(step.Proof)
+	}
+	return "chaos could not prove " + nounOf(p) + ": " + step.Proof
+}
+
+// clauses rewords the measurements of a history. A measurement that none matches is a clause already.
+var clauses = [][2]string{
+	{` \(pid [^)]*\)| at offset \d+$|simulated `, ""},
+	{`^(\w+): process state T.*`, "the process of $1 stood still"},
+	{`^(\w+): process state .*`, "the process of $1 ran again"},
+	{`^(\w+): (signal: |process )killed.*files were removed.*`, "$1 was dead, and came back without its files"},
+	{`^(\w+): (signal: |process )killed.*run id.*`, "$1 was dead, and came back"},
+	{`^(\w+): (signal: |process )killed.*`, "$1 was dead"},
+	{`^(\w+): run id.*`, "$1 ran as a new process"},
+	{`^(\w+): replica of`, "$1 was a replica of"},
+	{`^(\w+): it is`, "$1 was"},
+	{`^(\w+): (TIME|wall clock) ahead by \S+, then by`, "the clock of $1 was off by"},
+	{`^(\w+): still at offset.*`, "$1 missed a write of its master"},
+	{`^no answer to a PING (within \S+).*`, "a PING got no answer $1"},
+	{`^(\d+) bytes held back.*`, "$1 bytes were held back"},
+	{`^(\d+) connection\(s\) broken`, "it had broken $1 of the connections"},
+	{`^all delivered`, "all bytes had arrived"},
+	{`^(\d+) bytes were lost, none crossed`, "the cut had swallowed $1 bytes"},
+	{`^PING answered.*`, "a PING got an answer"},
+	{`^(PING took [^(]*)( on \d+ link.*| \(.*)`, "a $1"},
+	{`^link (\w+)>(\w+): no answer.*`, "a PING from $1 to $2 got no answer"},
+	{`^(\w+): `, "on $1, "},
+}
+
+func observed(proof string) string {
+	parts := strings.Split(proof, "; ")
+	for _, clause := range clauses {
+		measurement := lazy.Compile(clause[0])
+		for i := range parts {
+			parts[i] = measurement.ReplaceAllString(parts[i], clause[1])
+		}
+	}
+	return plural.List(parts, "and")
+}

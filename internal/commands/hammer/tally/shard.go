@@ -1,0 +1,99 @@
+package tally
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"lockchaos/internal/engine/results"
+)
+
+// This file adds up the shards of a call with random faults.
+
+// Share returns the number of rounds in earlier shards, and that of this call. The rounds of a shard follow each other,
+// so the first incident of a sum is that of an unsplit call.
+func (r *Result) Share() (before, rounds int) {
+	all := r.Settings.Rounds
+	if r.Shard == nil {
+		return 0, all
+	}
+	before = all * r.Shard.Index / r.Shard.Of
+	return before, all*(r.Shard.Index+1)/r.Shard.Of - before
+}
+
+// Terms returns what all shards of one call have in common.
+func (r *Result) Terms() []string {
+	all := []string{fmt.Sprint("method ", r.Method), fmt.Sprint("--accept ", r.Accept)}
+	for _, row := range r.Rows {
+		all = append(all, row.Lock+" with guard "+row.Guard)
+	}
+	for _, s := range r.settings() {
+		all = append(all, s.Name+" "+s.Words)
+	}
+	return all
+}
+
+// MarshalJSON gives a shard the histograms of its waits, from which the sum takes its quantiles.
+func (r *Result) MarshalJSON() ([]byte, error) {
+	type fields Result
+	saved := fields(*r)
+	if r.Shard != nil && r.Histograms == nil {
+		for _, row := range r.Rows {
+			saved.Histograms = append(saved.Histograms, row.Plot.Waits.steps)
+		}
+	}
+	return json.Marshal(saved)
+}
+
+// IsShard reports whether a saved result is this shard, in a state that AddShard can use.
+func (r *Result) IsShard(s results.Shard) bool {
+	isDamaged := func(row *Row) bool { return row.Plot.Length < 0 || row.Plot.Waits.Step < 0 || row.Service != nil }
+	return r.Shard != nil && *r.Shard == s && len(r.Histograms) == len(r.Rows) && !slices.ContainsFunc(r.Rows, isDamaged)
+}
+
+// WithoutCounts returns the whole call of a shard, before its first round.
+func (r *Result) WithoutCounts() *Result {
+	whole := r.Copy()
+	whole.Shard, whole.Histograms, whole.Rounds, whole.HasPicture = nil, nil, 0, false
+	for _, row := range whole.Rows {
+		row.Counts, row.Evidence = Counts{}, nil
+	}
+	return &whole
+}
+
+// AddShard adds the next shard. It returns those of its runs to which only now a row refers.
+func (r *Result) AddShard(part *Result) (runs []string) {
+	r.Rounds += part.Rounds
+	for _, skip := range part.Skipped { // its machine may lack a kind of fault
+		if !slices.Contains(r.Skipped, skip) {
+			r.Skipped = append(r.Skipped, skip)
+		}
+	}
+	for i, row := range r.Rows {
+		earlier, counts := row.savedRuns(), part.Rows[i].Counts
+		counts.Plot.Waits.steps = part.Histograms[i]
+		row.Add(&counts)
+		runs = append(runs, slices.DeleteFunc(row.savedRuns(), func(run string) bool { return slices.Contains(earlier, run) })...)
+	}
+	return runs
+}
+
+// savedRuns returns each run to which the counts of random faults refer, once.
+func (c *Counts) savedRuns() (all []string) {
+	for _, x := range c.Examples {
+		all = append(all, x.Run)
+	}
+	for _, m := range slices.Concat(c.Mistakes, c.Doubts, c.Noted) {
+		all = append(all, m.Run)
+	}
+	for _, t := range c.Tries {
+		all = append(all, t.Run)
+	}
+	for _, p := range []*Problem{c.Wrong, c.Stuck, c.Gap, c.Error} {
+		if p != nil {
+			all = append(all, p.Run)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}

@@ -1,0 +1,193 @@
+package tally
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/internal/history"
+)
+
+// This file finds the times without work on the user's own Redis, and their causes. The causes come from the answers
+// that the address gave to new connections of ours.
+
+// Cause says why nobody could work, or why a run did not end well.
+type Cause string
+
+// The causes.
+const (
+	Denied      Cause = "denied"       // the server refused our login or our key
+	Unreachable Cause = "unreachable"  // it gave no reply to a new connection
+	NoWrites    Cause = "no-writes"    // it was a replica, or refused writes for another reason
+	OldPrimary  Cause = "old-primary"  // the address led to a new primary, and workers still worked on the old one
+	Interfered  Cause = "interference" // a client met something that only our proxy does
+	LeftoverKey Cause = "leftover-key" // the server took writes, and had the key of a lock that nobody used
+	Refusals    Cause = "guard"        // workers got the lock, and the guard refused them
+	OurFault    Cause = "our-fault"    // a pause or a delayed write
+	Client      Cause = "client"       // the server took writes, and the lock was free
+)
+
+// Answer is what the address said from a time on, or what our proxy did then.
+type Answer struct {
+	Span
+	Cause Cause  `json:"cause"`
+	Said  string `json:"said,omitempty"`
+}
+
+// Stoppage is a time in which workers asked for the lock, and no work was accepted.
+type Stoppage struct {
+	Span
+	// Causes has each cause once, in their order, with the sum of its times. It is empty if the time fell between two of our questions.
+	Causes []Answer `json:"causes,omitempty"`
+	// Lasts is set if no work followed.
+	Lasts bool `json:"lasts,omitempty"`
+}
+
+var causeOfAnswer = map[string]Cause{
+	history.CodeServerUp: "", history.CodeServerDown: Unreachable, history.CodeServerDenies: Denied,
+	history.CodeReplica: NoWrites, history.CodeNoWrites: NoWrites, history.CodeOldPrimary: OldPrimary,
+}
+
+// sureAfter is the time in which at least one whole question of ours falls.
+const sureAfter = 2 * time.Second
+
+func (c *analyser) notes(codes ...string) (all []history.Event) {
+	for _, e := range c.History.Events {
+		if e.Kind == history.Note && slices.Contains(codes, e.Code) {
+			all = append(all, e)
+		}
+	}
+	return all
+}
+
+// answers returns each answer of the address, from its question to the next change. A healthy one has no cause.
+func (c *analyser) answers() (all []Answer) {
+	for _, e := range c.History.Events {
+		cause, isAnswer := causeOfAnswer[e.Code]
+		if e.Kind != history.Note || !isAnswer {
+			continue
+		}
+		asked := e.T - time.Duration(e.Value)
+		if n := len(all); n > 0 {
+			all[n-1].Length = asked - all[n-1].From
+			if all[n-1].Cause == cause {
+				asked, all = all[n-1].From, all[:n-1]
+			}
+		}
+		all = append(all, Answer{Span{asked, c.r.End().T - asked}, cause, e.Text})
+	}
+	return all
+}
+
+// keyTimes returns when a new connection could see the key of the lock.
+func (c *analyser) keyTimes() (all []Answer) {
+	notes := c.notes(history.CodeLockKey, history.CodeNoLockKey)
+	for i, e := range notes {
+		end := c.r.End().T
+		if i+1 < len(notes) {
+			end = notes[i+1].T
+		}
+		if e.Value > 0 {
+			end = min(end, e.T+time.Duration(e.Value))
+		}
+		if e.Code == history.CodeLockKey {
+			all = append(all, Answer{Span{e.T, end - e.T}, LeftoverKey, e.Text})
+		}
+	}
+	return all
+}
+
+// stoppages leaves out the times that a stall of this machine explains.
+func (c *analyser) stoppages(answers []Answer) (all []Stoppage) {
+	if len(c.lock.Acquires) == 0 {
+		return nil
+	}
+	explained := slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return a.Cause == "" || a.Cause == OldPrimary })
+	for _, p := range c.faultTimes(nil) {
+		explained = append(explained, Answer{Span: Span{p.From, p.Length()}, Cause: OurFault})
+	}
+	explained = append(explained, c.keyTimes()...)
+	began := c.lock.Acquires[0].Call.T
+	wasHeldBack := c.notes(history.CodeHeldTooLong) != nil
+	gaps := c.meter.Standstills(period{From: began, To: c.lastReturn()})
+	for i, gap := range gaps {
+		least := leastAbsence
+		if i == 0 { // the clients connect first
+			least *= 2
+		}
+		if gap.Length() < least || c.isOnlyStall(gap, answers) {
+			continue
+		}
+		s := Stoppage{Span{gap.From, gap.Length()}, c.causesIn(gap, explained), i == len(gaps)-1}
+		mayBePacing := wasHeldBack && !slices.ContainsFunc(s.Causes, func(a Answer) bool { return a.Cause != Client })
+		if !mayBePacing {
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// isOnlyStall reports whether this machine stalled for most of a time, and no new connection met a problem in it.
+func (c *analyser) isOnlyStall(p period, answers []Answer) bool {
+	showsProblem := func(a Answer) bool { return a.Cause != "" && a.From < p.To && p.From < a.From+a.Length }
+	return c.stalled(p.From, p.To) > p.Length()/2 && !slices.ContainsFunc(answers, showsProblem)
+}
+
+func (c *analyser) lastReturn() (last time.Duration) {
+	for _, o := range c.lock.Acquires {
+		if o.Ret != nil {
+			last = max(last, o.Ret.T)
+		}
+	}
+	return last
+}
+
+func (c *analyser) took(o *facts.Op) time.Duration { return o.Took() - c.meter.Paced[o.ID] }
+
+// causesIn gives each moment of a gap to the first answer that covers it.
+func (c *analyser) causesIn(gap period, explained []Answer) (all []Answer) {
+	const step = 100 * time.Millisecond
+	explained = slices.DeleteFunc(slices.Clone(explained), func(a Answer) bool { return a.From > gap.To || a.From+a.Length < gap.From })
+	refusals := c.refusalTimes(gap)
+	for t := gap.From; t < gap.To; t += step {
+		now := Answer{Cause: Client}
+		if i := slices.IndexFunc(explained, func(a Answer) bool { return a.From <= t && t < a.From+a.Length }); i >= 0 {
+			now = explained[i]
+		}
+		if (now.Cause == Client || now.Cause == LeftoverKey) && refusals.meets(t, t) {
+			now = Answer{Cause: Refusals}
+		}
+		i := slices.IndexFunc(all, func(a Answer) bool { return a.Cause == now.Cause })
+		if i < 0 {
+			i, all = len(all), append(all, Answer{Span{From: t}, now.Cause, now.Said})
+		}
+		all[i].Length += min(step, gap.To-t)
+	}
+	isUnsure := func(a Answer) bool { return (a.Cause == Client || a.Cause == LeftoverKey) && a.Length < sureAfter }
+	slices.SortStableFunc(all, func(a, b Answer) int { return cmp.Compare(a.From+a.Length, b.From+b.Length) })
+	return slices.DeleteFunc(all, isUnsure)
+}
+
+// refusalTimes reaches from the first grant of a gap whose holder the guard has refused, to the last refusal.
+func (c *analyser) refusalTimes(gap period) periods {
+	var all periods
+	for _, e := range c.r.Ledger {
+		if e.Grant == nil || e.Event.Result != history.Refused || e.Grant.Got() < gap.From || e.Grant.Got() > gap.To {
+			continue
+		}
+		if all == nil {
+			all = periods{{From: e.Grant.Got()}}
+		}
+		all[0].To = max(all[0].To, e.Grant.Got()+c.ttl())
+	}
+	return all
+}
+
+// lastCause is empty if no cause is known.
+func (s Stoppage) lastCause() Answer {
+	if len(s.Causes) == 0 {
+		return Answer{}
+	}
+	return s.Causes[len(s.Causes)-1]
+}

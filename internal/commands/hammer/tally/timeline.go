@@ -1,0 +1,113 @@
+package tally
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/internal/history"
+)
+
+// Timeline shows the seconds around an incident. Its times are milliseconds since the start of the run.
+type Timeline struct {
+	From  int64  `json:"from"`
+	To    int64  `json:"to"`
+	Fault *Band  `json:"fault,omitempty"`
+	Lanes []Lane `json:"lanes"`
+	// Values has the time and the new value of each accepted write. Wrong and Refused have the times of the writes
+	// that made the data wrong, and of the refused operations.
+	Values  [][2]int64 `json:"values"`
+	Wrong   []int64    `json:"wrong,omitempty"`
+	Refused []int64    `json:"refused,omitempty"`
+}
+
+// Lane has the start and the end of each hold of a worker. Shared has those that overlap the hold of another.
+type Lane struct {
+	Worker string     `json:"worker"`
+	Alone  [][2]int64 `json:"alone,omitempty"`
+	Shared [][2]int64 `json:"shared,omitempty"`
+	// LeaseEnd is set for the first holder of the incident, if its lease had an end.
+	LeaseEnd int64 `json:"lease_end,omitempty"`
+}
+
+// maxMarks limits the marks of one sort in a timeline. The timeline ends before the first grant beyond it.
+const maxMarks = 400
+
+func (c *analyser) timeline(x *conflict) Timeline {
+	leaseEnd := c.leaseEnd(x.first, c.holds[x.first.Index])
+	shown := period{From: x.from, To: max(x.to, leaseEnd)}
+	var band *Band
+	if x.fault != nil {
+		band = new(c.band(x.fault))
+		if shown.From-band.To < c.r.Tolerance.Lockout { // otherwise the incident would be too small to see
+			shown.From = min(shown.From, band.From)
+		}
+	}
+	t := c.timelineOf(shown)
+	t.Fault = band
+	for i := range t.Lanes {
+		if t.Lanes[i].Worker == x.first.Host {
+			t.Lanes[i].LeaseEnd = leaseEnd.Milliseconds()
+		}
+	}
+	return t
+}
+
+// timelineOf shows a period with a margin.
+func (c *analyser) timelineOf(p period) (t Timeline) {
+	from, to := p.From, p.To
+	margin := max((to-from)/8, 100*time.Millisecond)
+	from, to = max(from-margin, 0), to+margin
+	shown := slices.DeleteFunc(slices.Clone(c.holds), func(s facts.Interval) bool { return s.EndT < from || s.StartT > to })
+	if len(shown) > maxMarks {
+		shown, to = shown[:maxMarks], shown[maxMarks].StartT
+	}
+	t.From, t.To, t.Lanes = from.Milliseconds(), to.Milliseconds(), c.lanes(shown)
+	for _, e := range c.r.Ledger {
+		at := c.meter.TimeOfEffect(e)
+		switch ms := at.Milliseconds(); {
+		case at < from || at > to:
+		case e.Event.Result != history.OK:
+			t.Refused = append(t.Refused, ms)
+		case e.Event.Do == history.Write:
+			t.Values = append(t.Values, [2]int64{ms, c.r.Rules.Shown(e.Event.Value)})
+			if c.harm(e) > 0 {
+				t.Wrong = append(t.Wrong, ms)
+			}
+		}
+	}
+	return t
+}
+
+// leaseEnd returns the end of the lease that the servers gave, or 0 if it has none or lies far after the hold.
+func (c *analyser) leaseEnd(g *facts.Grant, hold facts.Interval) time.Duration {
+	end := c.r.LeaseAt(g, hold.End)
+	if end <= hold.StartT || end-hold.EndT > c.r.Tolerance.DeadLease {
+		return 0
+	}
+	return end
+}
+
+func (c *analyser) lanes(holds []facts.Interval) (lanes []Lane) {
+	shared := map[int]bool{}
+	for s, open := range c.r.Admits(holds).Excess {
+		for _, o := range open {
+			shared[s.Grant], shared[o.Grant] = true, true
+		}
+	}
+	for _, s := range holds {
+		host := c.r.Grants[s.Grant].Host
+		i := slices.IndexFunc(lanes, func(l Lane) bool { return l.Worker == host })
+		if i < 0 {
+			i, lanes = len(lanes), append(lanes, Lane{Worker: host})
+		}
+		span := [2]int64{s.StartT.Milliseconds(), s.EndT.Milliseconds()}
+		if shared[s.Grant] {
+			lanes[i].Shared = append(lanes[i].Shared, span)
+		} else {
+			lanes[i].Alone = append(lanes[i].Alone, span)
+		}
+	}
+	slices.SortFunc(lanes, func(a, b Lane) int { return byNumber(a.Worker, b.Worker) })
+	return lanes
+}

@@ -1,0 +1,271 @@
+package tally
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/checker/outage"
+	"lockchaos/internal/history"
+)
+
+// This file gives each try of a fault its outcome.
+
+// Outcome says how one try of a fault ended.
+type Outcome string
+
+// The outcomes.
+const (
+	Broke      Outcome = "broke"       // two workers had the lock, during the fault or because of it
+	Stuck      Outcome = "stuck"       // nobody could work, even after the repair
+	Down       Outcome = "down"        // nobody could work until we repaired the fault
+	Slow       Outcome = "slow"        // the work crawled until we repaired the fault
+	PartlyDown Outcome = "partly-down" // some workers had no service until we repaired the fault
+	Back       Outcome = "back"        // workers had no service for a while, and then the system healed by itself
+	Held       Outcome = "held"        // rivals asked in time, none got the lock wrongly, and the work went on
+	Untested   Outcome = "untested"    // see Reason
+)
+
+// worstFirst puts Untested last, because any other try is evidence.
+var worstFirst = []Outcome{Broke, Stuck, Down, Slow, PartlyDown, Back, Held, Untested}
+
+// Hold says how long the holder worked whose server failed. It is empty for other tries, and before Method 3.
+type Hold string
+
+// The holds.
+const (
+	Stretched Hold = "stretched" // for most of its lease, so that a second holder can appear
+	Usual     Hold = "usual"     // for the user's own time, so that the outage is true
+)
+
+// Reason says why a try is Untested.
+type Reason string
+
+// The reasons.
+const (
+	NoEffect      Reason = "no-effect"       // the fault had no proven effect
+	NotSeen       Reason = "not-seen"        // no server showed the lock of the holder
+	NoServer      Reason = "no-server"       // the lock was given without its only server
+	NoRival       Reason = "no-rival"        // no rival asked in time
+	AskedNoServer Reason = "asked-no-server" // the clients of the rivals kept them out without a request
+	SlowMachine   Reason = "slow-machine"    // this machine left the rivals no time
+	HoldEnded     Reason = "hold-ended"      // the fault took the lock only after the holder had finished
+	NotBare       Reason = "not-bare"        // the holder had more servers than a bare majority
+	NoRepair      Reason = "no-repair"       // our own repair failed
+	Interrupted   Reason = "interrupted"
+)
+
+// Try is the result of one try.
+type Try struct {
+	Kind    string  `json:"kind"`
+	Outcome Outcome `json:"outcome"`
+	// Work is the outcome for the work alone. It differs from Outcome if the try broke, or if its hold hid the outage.
+	Work Outcome `json:"work"`
+	Hold Hold    `json:"hold,omitempty"`
+	// StuckFence is set if the work was stuck only because the fence refused each holder.
+	StuckFence bool   `json:"stuck_fence,omitempty"`
+	Reason     Reason `json:"reason,omitempty"`
+}
+
+// SeeksTwoHolders reports whether the try gives a second holder the time to appear.
+func (t Try) SeeksTwoHolders() bool { return t.Hold != Usual || KindNamed(t.Kind).Lasts() }
+
+// try derives the result of a try. end is the start of the next try, or the end of the run.
+func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
+	t, standstill := c.workIn(f, end)
+	t.Kind, t.Hold, t.Outcome = f.kind.Name, f.hold(), t.Work
+	t.N, t.Run = 1, c.Dir
+	isHidden := t.Work != Stuck && c.hidesOutage(f)
+	if isHidden && t.Work != Untested {
+		t.Outcome = Held
+	}
+	switch {
+	case f.broke && t.Reason != NoEffect:
+		t.Outcome, t.Reason = Broke, ""
+	case t.Outcome == Held || t.Outcome == Back: // these say that the lock kept its rivals out
+		t.Reason = c.doubtAbout(f, t.Work, standstill)
+	}
+	if t.Reason != "" {
+		t.Outcome = Untested
+	}
+	if t.Reason == NotBare && c.followsOverrun(f) {
+		t.Detail = ". The work had outlasted its lease, so another worker had the lock already: use a shorter --work, or a longer --ttl"
+	}
+	if t.Reason != "" || isHidden {
+		t = Tries{Try: t.Try, N: t.N, Run: t.Run, Detail: t.Detail, Outages: []time.Duration{}}
+		t.Work = Untested
+		return t, period{}
+	}
+	t.Outages = []time.Duration{t.Longest}
+	return t, standstill
+}
+
+// followsOverrun reports whether the last release before a fault came after the end of its lease.
+func (c *analyser) followsOverrun(f *fault) bool {
+	for _, o := range slices.Backward(c.r.Ops) {
+		if o.Call.Do == history.Release && o.Ret != nil && o.Ret.Seq < f.start().Seq {
+			return o.Result() == history.Gone
+		}
+	}
+	return false
+}
+
+// hidesOutage reports whether a stretched hold may have kept workers waiting who would otherwise have met the fault. In
+// a round of its own, a try shows its outage if the hold kept nobody out, or if workers never came back.
+func (c *analyser) hidesOutage(f *fault) bool {
+	neverCameBack := slices.ContainsFunc(c.away, func(a Absence) bool { return a.Never })
+	return f.hold() == Stretched && !(f.kind.Alone && (f.broke || neverCameBack))
+}
+
+// doubtAbout says why a try without two holders is no evidence, or returns "".
+func (c *analyser) doubtAbout(f *fault, work Outcome, standstill period) Reason {
+	g := f.holder(c.lock.Grants)
+	switch {
+	case g == nil, !c.r.ByClaims() && g.Won == 0 && !c.r.Fleeting(g):
+		return NotSeen
+	case c.worksWithoutServer():
+		return NoServer
+	case f.hold() == Usual: // the stretched try looks for a second holder
+		return ""
+	case c.isHindered(f) && !c.wasHeard(g, f.strike().Proved.T):
+		return SlowMachine
+	case !f.kind.OfHolder && c.wasLostAfterHold(g):
+		return HoldEnded
+	case f.kind.Prepares() && !f.kind.Alone && c.r.Quorum() > 1 && g.Servers() > c.r.Quorum():
+		return NotBare
+	}
+	window := period{From: f.strike().Start.T, To: c.holds[g.Index].EndT}
+	if f.kind.OfHolder { // the lock of a dead holder must keep rivals out until it ends
+		window.To = max(window.To, standstill.To, g.Got()+c.ttl())
+	}
+	rivals := c.rivalsIn(window, g.Host)
+	switch {
+	case rivals == nil || c.hasSlowRivals():
+		return NoRival
+	case work != Held && (f.kind.Moves || f.kind.Replaces): // a client may wait for its next connection
+	case !slices.ContainsFunc(rivals, func(o *facts.Op) bool { return !c.silent[o.ID] }):
+		return AskedNoServer
+	}
+	return ""
+}
+
+// wasLostAfterHold reports whether a rival got the lock within the lease of a holder, whose release had reached no
+// server. A longer hold would have met that rival.
+func (c *analyser) wasLostAfterHold(g *facts.Grant) bool {
+	next := slices.Index(c.lock.Grants, g) + 1
+	if next == len(c.lock.Grants) || g.Released() || g.Session() || c.r.ByClaims() {
+		return false
+	}
+	isInLease := c.lock.Grants[next].Got() < g.Call().T+c.ttl()-c.r.Tolerance.Resumed
+	return isInLease && !slices.ContainsFunc(g.Tenures, (*facts.Tenure).RemovedByHost)
+}
+
+// worksWithoutServer reports whether workers took turns while the only server of the lock was dead or hung.
+func (c *analyser) worksWithoutServer() bool {
+	return c.HasOneServer && slices.ContainsFunc(c.faults, func(f *fault) bool {
+		strike := f.strike()
+		tookTheServer := f.kind.Replaces && f.tookEffect() && strike.Heal != nil && strike.Does(history.EndsNode, history.StopsNode)
+		return tookTheServer && !f.broke && c.hasWorked(strike.Proved.T+c.ttl()/2, strike.Heal.T)
+	})
+}
+
+// wasHeard reports whether a server answered a rival between a time and the end of a hold: with a vote, or a refusal.
+func (c *analyser) wasHeard(holder *facts.Grant, from time.Duration) bool {
+	to := c.holds[holder.Index].EndT
+	isVote := func(t *facts.Tenure) bool {
+		return t.Set.Host != "" && t.Set.Host != holder.Host && from < t.Set.T && t.Set.T < to
+	}
+	isRefusal := func(o *facts.Op) bool { return o.Result() == history.Refused && from < o.Call.T && o.Ret.T < to }
+	return slices.ContainsFunc(c.r.Tenures, isVote) || slices.ContainsFunc(c.lock.Acquires, isRefusal)
+}
+
+// rivalsIn returns the acquires of rivals that were under way in a period. A worker that never gets the lock is no rival.
+func (c *analyser) rivalsIn(in period, holder string) (all []*facts.Op) {
+	for _, o := range c.lock.Acquires {
+		isUnderWay := o.Call.T < in.To && (o.Ret == nil || o.Ret.T > in.From)
+		if isUnderWay && o.Call.Host != holder && c.lastGrant[o.Call.Host] != nil {
+			all = append(all, o)
+		}
+	}
+	return all
+}
+
+func (c *analyser) hasSlowRivals() bool { return c.usualHandover() > c.ttl()/2 }
+
+// usualHandover returns the median time for which the lock was free before a rival took it. A rival that needs long
+// for a free lock would also miss a lost one.
+func (c *analyser) usualHandover() time.Duration {
+	var free []time.Duration
+	var missed []period // while one worker took the lock again and again
+	wanted := c.firstTries()
+	for i := 1; i < len(c.lock.Grants); i++ {
+		before, g := c.lock.Grants[i-1], c.lock.Grants[i]
+		switch {
+		case len(before.Releases) == 0, c.activeFault(before.Returned(), g.Returned()) != nil:
+			missed = nil
+		case g.Host == before.Host:
+			missed = append(missed, period{From: before.Releases[0].Call.T, To: g.Got()})
+		default:
+			sum := g.Got() - max(before.Releases[0].Call.T, g.Call().T)
+			for _, p := range missed {
+				sum += max(0, p.To-max(p.From, wanted[g.Acquire]))
+			}
+			free, missed = append(free, sum), nil
+		}
+	}
+	return outage.Median(free)
+}
+
+// firstTries returns for each successful acquire when its worker began to ask, after its last grant.
+func (c *analyser) firstTries() map[*facts.Op]time.Duration {
+	all, asking := map[*facts.Op]time.Duration{}, map[string]time.Duration{}
+	for _, o := range c.lock.Acquires {
+		if _, isAsking := asking[o.Call.Host]; !isAsking {
+			asking[o.Call.Host] = o.Call.T
+		}
+		if o.Result() == history.OK {
+			all[o] = asking[o.Call.Host]
+			delete(asking, o.Call.Host)
+		}
+	}
+	return all
+}
+
+// tries yields each try that began, with the start of the next one or the end of the run.
+func (c *analyser) tries(yield func(*fault, time.Duration) bool) {
+	begun := slices.DeleteFunc(slices.Clone(c.faults), func(f *fault) bool { return !f.wasTried() })
+	for i, f := range begun {
+		end := c.end()
+		if i+1 < len(begun) {
+			end = begun[i+1].parts[0].Steps[0].T
+		}
+		if !yield(f, end) {
+			return
+		}
+	}
+}
+
+// countTries adds the result of each try, and marks in the plot where the work stood still.
+func (c *analyser) countTries(n *Counts) {
+	for f, end := range c.tries {
+		t, standstill := c.try(f, end)
+		n.addTries(t)
+		n.LastTry = NumberedTry{f.try, t.Try}
+		if t.Work == Down || t.Work == Stuck {
+			n.Plot.Standstills = append(n.Plot.Standstills, Standstill{t.Work, standstill.From, standstill.To})
+		}
+		if t.StuckFence {
+			continue
+		}
+		n.Outages[t.Kind] = max(n.Outages[t.Kind], t.Longest)
+		if t.Longest > n.Outage.Length {
+			n.Outage = Outage{t.Longest, t.Kind}
+		}
+	}
+}
+
+// NumberedTry is a try with its number in the scenario.
+type NumberedTry struct {
+	Number int
+	Try
+}

@@ -1,0 +1,200 @@
+// Package year says what a year of faults costs with each lock, and which lock to take. It measures the cost of one
+// fault, and multiplies it by an assumed rate. Faults of independent machines rarely overlap, so none do in its runs.
+package year
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/nearest"
+)
+
+// Length is that of a year, as in a rate.
+const Length = 365 * 24 * time.Hour
+
+// Fault is one kind of trouble that a machine has in production.
+type Fault struct {
+	Name string // as in --assume
+	Noun string
+	// Did says what a machine does. Lasts is the start of a sentence about its length, with a %s for that.
+	Did, Lasts string
+	// Source says where the default comes from.
+	Source string
+
+	nouns string // if Name is not the plural of Noun
+	usual Assumption
+	specs func(strike) []spec
+}
+
+const ourGuess = "our guess"
+
+// The faults.
+var (
+	Death = &Fault{
+		Name: "deaths", Noun: "death", Did: "dies until its repair", Lasts: "a dead server takes %s to replace",
+		Source: `the rate: J. Dean, "Designs, Lessons and Advice from Building Large Distributed Systems" (2009); the length: ` + ourGuess,
+		usual:  Assumption{Rate: 2, Length: 15 * time.Minute}, specs: strike.crash,
+	}
+	Crash = &Fault{
+		Name: "crashes", Noun: "crash", Did: "crashes, and is back at once", Lasts: "a crashed server takes %s to start", Source: ourGuess,
+		usual: Assumption{Rate: 2, Length: 100 * time.Millisecond}, specs: strike.crash,
+	}
+	Hang = &Fault{
+		Name: "hangs", Noun: "hang", Did: "hangs", Lasts: "a server hangs for %s", Source: ourGuess,
+		usual: Assumption{Rate: 2, Length: 20 * time.Second}, specs: strike.hang,
+	}
+	Cut = &Fault{
+		Name: "cuts", Noun: "cut", Did: "is cut off alone", Lasts: "a server is cut off for %s", Source: ourGuess,
+		usual: Assumption{Rate: 0.5, Length: time.Minute}, specs: strike.cut,
+	}
+	Split = &Fault{
+		Name: "splits", Noun: "split", Did: "is cut off with a worker", Lasts: "a server and a worker are cut off for %s", Source: ourGuess,
+		usual: Assumption{Rate: 0.5, Length: time.Minute}, specs: strike.split,
+	}
+	Jump = &Fault{
+		Name: "jumps", Noun: "clock jump", nouns: "clock jumps", Did: "has its clock set forward", Source: ourGuess,
+		usual: Assumption{Rate: 0.5, Length: time.Minute}, specs: strike.jump,
+	}
+	Upgrade = &Fault{
+		Name: "upgrades", Noun: "upgrade", Did: "is upgraded, each in its turn", Lasts: "an upgrade stops each server for %s", Source: ourGuess,
+		usual: Assumption{Rate: 4, Length: 10 * time.Second}, specs: strike.upgrade,
+	}
+)
+
+// Faults returns all faults, in the order of an answer.
+func Faults() []*Fault { return []*Fault{Death, Crash, Hang, Cut, Split, Jump, Upgrade} }
+
+// Count puts a number before the noun, as in "0.5 cuts".
+func (f *Fault) Count(number string) string {
+	if number == "1" {
+		return "1 " + f.Noun
+	}
+	return number + " " + cmp.Or(f.nouns, f.Name)
+}
+
+// Assumption says how often one machine has a fault in a year, and for how long.
+type Assumption struct {
+	Fault  string        `json:"fault"`
+	Rate   float64       `json:"per_year"`
+	Length time.Duration `json:"length"`
+	// IsUsers is set if the user has given a part of it.
+	IsUsers bool `json:"given,omitempty"`
+}
+
+// Kind returns the fault. A later release may have saved one that this one lacks.
+func (a Assumption) Kind() *Fault {
+	if i := slices.IndexFunc(Faults(), func(f *Fault) bool { return f.Name == a.Fault }); i >= 0 {
+		return Faults()[i]
+	}
+	return &Fault{Name: a.Fault, Noun: a.Fault, Did: a.Fault}
+}
+
+// jobsName is the assumption that is no fault.
+const jobsName = "jobs"
+
+// The limits of the assumptions.
+const (
+	longestFault = 30 * 24 * time.Hour
+	// mostTrouble is the share of a year beyond which faults would overlap, and their costs would not add up.
+	mostTrouble = 0.05
+)
+
+// Assume reads texts such as deaths=2/year,15m. jobs is the rate of jobs in a second, or 0 if the user gave none.
+func Assume(texts []string) (all []Assumption, jobs float64, err error) {
+	var names []string
+	for _, f := range Faults() {
+		all = append(all, Assumption{Fault: f.Name, Rate: f.usual.Rate, Length: f.usual.Length})
+		names = append(names, f.Name)
+	}
+	for _, text := range texts {
+		name, value, _ := strings.Cut(text, "=")
+		name = strings.TrimSpace(name)
+		switch i := slices.Index(names, name); {
+		case name == jobsName && jobs != 0, i >= 0 && all[i].IsUsers:
+			err = fmt.Errorf("%s is given twice", name)
+		case name == jobsName:
+			jobs, err = duration.ParseRate(value)
+		case i < 0:
+			return nil, 0, input.BadValue("assume", "%q%s", name, nearest.Instead(name, append(names, jobsName)))
+		default:
+			err = all[i].read(value)
+		}
+		if err != nil {
+			return nil, 0, input.BadValue("assume", "%q: %w", text, err)
+		}
+	}
+	return all, jobs, nil
+}
+
+// valueOfList matches one value, which may have a decimal comma.
+var valueOfList = lazy.Compile(`\s*\d+,\d+[^,.\d][^,]*|[^,]+`)
+
+// read takes a rate, a length, or both.
+func (a *Assumption) read(text string) error {
+	a.IsUsers = true
+	wrong := errors.New("expected a rate, a length of at most 30 days, or both, as in deaths=2/year,15m. Each fault needs its own --assume")
+	parts := valueOfList.FindAllString(text, -1)
+	if strings.Join(parts, ",") != text || parts == nil {
+		return wrong
+	}
+	hasRate, hasLength := false, false
+	for _, part := range parts {
+		part = strings.TrimSpace(part)
+		length, noLength := duration.Parse(part)
+		switch whole, rest, hasComma := strings.Cut(part, ","); {
+		case part == "0" && !hasRate:
+			a.Rate, hasRate = 0, true
+		case duration.IsRate(part) && !hasRate:
+			rate, err := duration.ParseRateOrZero(part)
+			if err != nil {
+				return err
+			}
+			a.Rate, hasRate = rate*Length.Seconds(), true
+		case hasComma && len(parts) == 1:
+			return fmt.Errorf("the comma is ambiguous. For a length, write %[1]s=%[2]s.%[3]s. For a rate and a length, write %[1]s=%[2]s/year,%[3]s", a.Fault, whole, rest)
+		case !hasLength && noLength == nil && length <= longestFault:
+			a.Length, hasLength = length, true
+		default:
+			return wrong
+		}
+	}
+	if a.isTooMuch() {
+		return fmt.Errorf("faults that take over %g %% of the time overlap, so their costs do not add up: lower the rate or the length", 100*mostTrouble)
+	}
+	return nil
+}
+
+func (a Assumption) isTooMuch() bool {
+	length := max(a.Length, time.Second)
+	if a.Kind() == Jump {
+		length = time.Second
+	}
+	return a.Rate*length.Seconds() > mostTrouble*Length.Seconds()
+}
+
+// UsualBudget is the share of the time in which the work must go on, in per cent.
+const UsualBudget = 99.99
+
+// ReadBudget reads a share such as 99.99%, or the time without work in a year. It returns that time.
+func ReadBudget(text string) (time.Duration, error) {
+	if text == "" {
+		text = fmt.Sprint(UsualBudget, "%")
+	}
+	number, isShare := strings.CutSuffix(strings.TrimSpace(text), "%")
+	share, noShare := strconv.ParseFloat(strings.Replace(strings.TrimSpace(number), ",", ".", 1), 64)
+	if isShare && noShare == nil && share >= 50 && share <= 100 {
+		return time.Duration((100 - share) / 100 * float64(Length)).Round(time.Millisecond), nil
+	}
+	if d, err := duration.Parse(text); err == nil && d <= Length/2 {
+		return d, nil
+	}
+	return 0, input.BadValue("budget", "%q: expected 50%% to 100%%, as in 99.99%%, or the time without work in a year, as in 30m", text)
+}

@@ -1,0 +1,117 @@
+package year
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/checker/outage"
+	"lockchaos/faults"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/cluster/timers"
+	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/scenario"
+)
+
+// This file writes each fault of a machine as faults of a scenario.
+
+type spec = faults.Spec
+
+// strike is one fault of one machine. The first machine has the master, if there is one.
+type strike struct {
+	lock       *column.Column
+	in         *scenario.Scenario
+	machine    int    // from 0
+	worker     string // on the side of the machine in a split
+	at, length time.Duration
+}
+
+// servers returns the Redis of the machine, and its Sentinel.
+func (s strike) servers() []string {
+	onIt := []string{scenario.NodeName(s.machine), scenario.SentinelName(s.machine)}
+	return slices.DeleteFunc(onIt, func(name string) bool { return !slices.Contains(s.in.NodeNames(), name) })
+}
+
+func (s strike) lasting(f spec) spec {
+	f.From, f.For = faults.At(s.at), locks.Duration(max(s.length, time.Millisecond))
+	f.Most = f.For + locks.Duration(faults.DefaultMost)
+	return f
+}
+
+// down is how long a stopped server stays away.
+func (s strike) down() time.Duration { return max(s.length, s.lock.Setup.RestartDelay) }
+
+func (s strike) crash() []spec {
+	s.length = s.down()
+	return []spec{s.lasting(spec{Kind: "crash-node", Nodes: s.servers()})}
+}
+
+func (s strike) hang() []spec { return []spec{s.lasting(spec{Kind: "pause-node", Nodes: s.servers()})} }
+
+func (s strike) cut() []spec {
+	var peers []string
+	if s.lock.System.Replicas > 0 {
+		peers = slices.DeleteFunc(s.in.NodeNames(), func(name string) bool { return slices.Contains(s.servers(), name) })
+	}
+	all := []spec{s.lasting(spec{Kind: "partition", Hosts: slices.Concat(s.in.HostNames(), peers), Nodes: s.servers(), Optional: true})}
+	if peers != nil {
+		all = append(all, s.lasting(spec{Kind: "partition", Hosts: s.servers(), Nodes: peers, Optional: true}))
+	}
+	return all
+}
+
+func (s strike) split() []spec {
+	return []spec{s.lasting(spec{Kind: "partition", How: "split", Hosts: []string{s.worker}, Nodes: s.servers(), Optional: true})}
+}
+
+// jump gives a Sentinel a pause in place of a jump.
+func (s strike) jump() (all []spec) {
+	const leastJump, mostJump = 5 * time.Millisecond, 24 * time.Hour
+	by := locks.Duration(min(max(s.length, leastJump), mostJump))
+	s.length = timers.TiltPause
+	for _, name := range s.servers() {
+		f := s.lasting(spec{Kind: "pause-node", Nodes: []string{name}})
+		if slices.Contains(s.in.DataNodes(), name) {
+			f.Kind, f.By, f.For = "clock-jump", by, 0
+		}
+		all = append(all, f)
+	}
+	return all
+}
+
+// Between is the time from one step of an upgrade to the next. A replica has caught up by then.
+const Between = 15 * time.Second
+
+// upgrade stops each machine in turn. The master comes last, after a planned failover.
+func (s strike) upgrade() (all []spec) {
+	for s.machine = s.lock.Machines - 1; s.machine >= 0; s.machine-- {
+		if s.machine == 0 && s.lock.System.Sentinels > 0 {
+			failover := spec{Kind: "failover", How: "command", From: faults.At(s.at), For: locks.Duration(time.Second), Most: locks.Duration(time.Minute)}
+			if s.lock.Setup.PauseWrites {
+				failover.How = "handover"
+			}
+			all = append(all, failover)
+			s.at += s.lock.Timers().Demotion() + Between
+		}
+		all = append(all, s.crash()...)
+		s.at += s.down() + Between
+	}
+	return all
+}
+
+// endOf returns the time at which the last of some faults is repaired.
+func endOf(all []spec) (end time.Duration) {
+	for _, f := range all {
+		end = max(end, f.From.At+f.For.D())
+	}
+	return end
+}
+
+// livesOf returns each time in which a machine is away.
+func livesOf(all []spec) (lives []outage.Period) {
+	for _, f := range all {
+		if f.Kind != "failover" && f.For > 0 {
+			lives = append(lives, outage.Period{From: f.From.At, To: f.From.At + f.For.D()})
+		}
+	}
+	return slices.Compact(lives)
+}

@@ -1,0 +1,152 @@
+package odds
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"lockchaos/internal/engine/distribution"
+	"lockchaos/internal/engine/distribution/measured"
+	"lockchaos/internal/engine/distribution/measured/histogram"
+)
+
+// Reading says what a file of measured times contained. Its times are in seconds.
+type Reading struct {
+	Of      string  `json:"of"` // work or pauses
+	Source  string  `json:"source"`
+	Unit    string  `json:"unit"`
+	Count   int     `json:"count"`
+	Median  float64 `json:"median"`
+	Longest float64 `json:"longest"`
+	// OverTTL is the number of times above the TTL. In a histogram, there may be up to MaybeOverTTL.
+	OverTTL      int `json:"over_ttl"`
+	MaybeOverTTL int `json:"maybe_over_ttl"`
+	// Rate is the number of pauses in a second, if a log shows it.
+	Rate     float64  `json:"rate,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
+
+	open bool // some times are above the last bucket
+}
+
+// fewValues is the number of values below which even p99.9 is unknown.
+const fewValues = 1000
+
+// times reads a law. For a file, it also adds a Reading to the question, and returns its rate.
+func (q *Question) times(of, text string, o measured.Options) (l distribution.Law, rate float64, err error) {
+	if !distribution.IsFile(text) {
+		l, err = distribution.Parse(text)
+		return l, 0, err
+	}
+	o.Pauses = of == "pauses"
+	content, err := distribution.FileText(text)
+	if err != nil {
+		return l, 0, err
+	}
+	parse := measured.Parse
+	if histogram.Is(content) {
+		parse = histogram.Parse
+	}
+	t, err := parse(content, o)
+	if err != nil {
+		return l, 0, err
+	}
+	if l, err = distribution.Of(t); err != nil {
+		return l, 0, err
+	}
+	r := reading(of, t, l.Sample, q.TTL)
+	q.Readings = append(q.Readings, r)
+	return l, r.Rate, nil
+}
+
+func reading(of string, t *measured.Times, s *distribution.Sample, ttl time.Duration) Reading {
+	r := Reading{Of: of, Source: t.Source, Unit: t.Unit, Count: s.N, Median: s.Longest(s.N / 2), Longest: s.Longest(0), Warnings: t.Warnings, open: s.Open > 0}
+	r.OverTTL, r.MaybeOverTTL = s.Over(ttl.Seconds())
+	warn := func(when bool, format string, args ...any) {
+		if when {
+			r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
+		}
+	}
+	if t.Period > 0 {
+		r.Rate = float64(s.N) / t.Period
+	}
+	warn(t.Pauses && of == "work", "This file lists pauses. Did you mean --pauses?")
+	warn(s.N < fewValues, "%d values are few. They can miss a long time that occurs once in %d.", s.N, s.N/3)
+	warn(s.Capped() > 0, "The %d longest values are all about %s. If a timeout capped them and the job went on, the odds are too low.", s.Capped(), timeText(r.Longest))
+	warn(s.Open > 0, "%d times are above the last bucket, so their length is a guess. Add buckets beyond the TTL.", s.Open)
+	warn(r.MaybeOverTTL == 0 && r.Longest < ttl.Seconds(), "No measured time reaches the TTL, so the estimate rests on a fitted tail. The upper end of the interval does not.")
+	return r
+}
+
+func timeText(seconds float64) string {
+	return distribution.Text(time.Duration(seconds * float64(time.Second)))
+}
+
+// lines returns what was read, followed by the warnings.
+func (r Reading) lines() []string {
+	over := fmt.Sprint(r.OverTTL)
+	if r.MaybeOverTTL > r.OverTTL {
+		over += fmt.Sprint(" to ", r.MaybeOverTTL)
+	}
+	longest := timeText(r.Longest)
+	if r.open {
+		longest = "at least " + longest
+	}
+	lines := []string{fmt.Sprintf("Read for --%s: %d values in %s from %s; median %s, longest %s; %s exceeded the TTL.",
+		r.Of, r.Count, r.Unit, r.Source, timeText(r.Median), longest, over)}
+	if r.Rate > 0 {
+		lines[0] += fmt.Sprintf(" The file has %s pauses an hour.", number(r.Rate*3600))
+	}
+	for _, w := range r.Warnings {
+		lines = append(lines, "Warning: "+w)
+	}
+	return lines
+}
+
+// splitPauses separates the rate from the lengths in a text such as 6/h,p50=80ms,p99=4s. The name of
+// a log has no rate.
+func splitPauses(text string) (rate, length string) {
+	if rate, length, ok := strings.Cut(text, ","); ok && distribution.IsFile(rate) {
+		return rate, length
+	}
+	return "", text
+}
+
+var errNoRate = errors.New("expected a rate and a length, as in 6/h,p50=80ms,p99=4s or 6/h,pauses.txt. Only the log of one program, with timestamps, needs no rate")
+
+func (q *Question) pauses(text string, o measured.Options) (err error) {
+	if _, err := distribution.ParseRate(text); err == nil {
+		return errNoRate
+	}
+	rate, length := splitPauses(text)
+	if q.Pause, q.PauseRate, err = q.times("pauses", length, o); err != nil {
+		return err
+	}
+	if rate != "" {
+		q.PauseRate, err = distribution.ParseRate(rate)
+	} else if q.PauseRate == 0 {
+		err = errNoRate
+	}
+	return err
+}
+
+// Files returns the texts of the input that Question would open as files.
+func (i Input) Files() []string {
+	var files []string
+	_, pauses := splitPauses(i.Pauses)
+	for _, text := range []string{i.Work, pauses} {
+		if text != "" && distribution.IsFile(text) {
+			files = append(files, text)
+		}
+	}
+	return files
+}
+
+// options returns the options for both files. If only the pauses are a file, Unit and Column are theirs.
+func (i Input) options() (work, pauses measured.Options) {
+	work = measured.Options{Unit: i.Unit, Column: i.Column, Decimal: i.Decimal, Flags: "--"}
+	if !distribution.IsFile(i.Work) && i.PausesUnit+i.PausesColumn == "" {
+		return work, work
+	}
+	return work, measured.Options{Unit: i.PausesUnit, Column: i.PausesColumn, Decimal: i.Decimal, Flags: "--pauses-"}
+}

@@ -1,0 +1,116 @@
+package answer
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/plural"
+)
+
+// This file says what ran, and what is missing.
+
+// heading says where and with which numbers the locks ran.
+func heading(t *result.Table) string {
+	s, where := t.Settings, "Real servers"
+	if t.World == scenario.Simulation {
+		where = "Simulated"
+	}
+	text := fmt.Sprintf("%s: %s, %d clients, TTL %s, work %s", where, s.Workload, s.Hosts, s.TTL, s.Work)
+	if s.Persistence != "" && slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return l.Setup.Persistence == s.Persistence }) {
+		text += ", persistence " + s.Persistence
+	}
+	if slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return l.Setup.DownAfter == s.DownAfter && !l.Elects() }) {
+		text += ", down-after " + s.DownAfter.String()
+	}
+	return text
+}
+
+// title asks the question that a page answers.
+func title(t *result.Table) string {
+	heads := each(grouped(t.Locks, head), func(g group[*result.Lock]) string { return g.text })
+	return "The same faults for " + plural.List(heads, "and")
+}
+
+func head(l *result.Lock) string { return cmp.Or(l.Head, l.Name) }
+
+// setups says what a reader must know to compare the columns: their servers and safeguards, and the user's settings.
+func setups(t *result.Table) []string {
+	all := byLock(t.Locks, func(l *result.Lock) string { return strings.Join(sentences(l.Topology, l.Client), ", through ") })
+	all = append(all, byLock(t.Locks, func(l *result.Lock) string {
+		switch {
+		case l.IsUsers():
+			return ""
+		case l.Stock && (l.Setup.Persistence == cluster.PersistNone || l.Setup.Persistence == cluster.PersistSnapshots):
+			return "the defaults of Redis and of the client, with our times"
+		case l.Setup.Persistence != "" && !l.Setup.NoEviction:
+			return strings.Join(append(l.Safeguards(), "a memory limit with allkeys-lru"), ", ")
+		}
+		return strings.Join(l.Safeguards(), ", ")
+	})...)
+	return append(all, settingsTaken(where(t.Locks, (*result.Lock).IsUsers))...)
+}
+
+// settingsTaken names the settings of a user's Redis, and each other one that is no default of Redis or of the client.
+func settingsTaken(locks []*result.Lock) (all []string) {
+	for _, l := range locks {
+		all = append(all, l.SettingsTaken()...)
+	}
+	return all
+}
+
+// ourSettings is settingsTaken for the columns that setups only sums up.
+func ourSettings(t *result.Table) []string {
+	return settingsTaken(where(t.Locks, func(l *result.Lock) bool { return !l.IsUsers() }))
+}
+
+// warnings returns the limits that even the short answer must name.
+func warnings(t *result.Table) []string {
+	all := sentences(t.WhySimulated)
+	if t.MissedFailures() {
+		all = append(all, "An earlier release made this table, and missed some failures. Repeat it before you rely on a \"no\".")
+	}
+	for _, l := range t.Locks {
+		for _, caveat := range l.Caveats {
+			all = append(all, l.Label()+": "+clean.Line(caveat, 3*width))
+		}
+	}
+	return all
+}
+
+// Gap is a missing result.
+type Gap struct {
+	// Words is plain. Reason is the message of the run, which only a terminal shows.
+	Words, Reason, Page string
+}
+
+// Gaps lists the results that are missing although they were planned. A figure that a busy machine spoilt is none.
+func Gaps(t *result.Table) (all []Gap) {
+	unrun := 0
+	for c := range t.Cells() {
+		if doubt := c.Doubt(); doubt != "" {
+			all = append(all, Gap{cellName(c) + ": a run proved nothing", clean.Line(doubt, 2*width), c.Page})
+		} else if len(c.Doubts) > 0 {
+			unrun++
+		}
+	}
+	if unrun > 0 {
+		all = slices.Insert(all, 0, Gap{Words: fmt.Sprintf("runs of %d cells were not done", unrun)})
+	}
+	if t.Unfinished != "" {
+		all = append(all, Gap{Words: "the search in the simulation did not finish", Reason: clean.Line(t.Unfinished, 2*width)})
+	}
+	for _, l := range t.Locks {
+		if l.Cost.Error != "" {
+			all = append(all, Gap{Words: l.Label() + ": the cost could not be measured", Reason: clean.Line(l.Cost.Error, 2*width)})
+		}
+	}
+	return all
+}
+
+func cellName(c *result.Cell) string { return c.Column.Label() + ", " + c.Row.Title }

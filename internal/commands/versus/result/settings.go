@@ -1,0 +1,96 @@
+package result
+
+import (
+	"slices"
+	"time"
+
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history/tolerance"
+	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/nearest"
+	"lockchaos/workloads"
+)
+
+// Settings are the user's numbers. A column can replace Persistence and DownAfter. Persistence is "" if the user gave none.
+type Settings struct {
+	TTL         time.Duration `json:"ttl"`
+	Work        time.Duration `json:"work"`
+	Hosts       int           `json:"hosts"`
+	Workload    string        `json:"workload"`
+	Persistence string        `json:"persistence"`
+	DownAfter   time.Duration `json:"down_after"`
+	// Seeds is the number of random moments for each cell.
+	Seeds int `json:"seeds"`
+	// GivenDownAfter is 0 if the user gave no down-after. Only a given one reaches a lock with :stock.
+	GivenDownAfter time.Duration `json:"given_down_after,omitempty"`
+}
+
+// Defaults returns settings with which a comparison is quick. The TTL outlasts a failover, because a
+// lease that ends earlier would hide a lost lock.
+func Defaults() Settings {
+	return Settings{
+		TTL: 3 * time.Second, Work: 50 * time.Millisecond, Hosts: 3, Workload: workloads.Default().Name,
+		DownAfter: cluster.DefaultDownAfter, Seeds: 1,
+	}
+}
+
+const (
+	minTTL   = 500 * time.Millisecond // the proof of a fault must fit into a lease
+	maxSeeds = 10_000
+)
+
+// Check returns the error of a flag.
+func (s Settings) Check() error {
+	switch {
+	case s.TTL < minTTL || s.TTL > column.MaxTime || s.TTL%time.Millisecond != 0:
+		return input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, column.MaxTime)
+	case s.Work <= 0:
+		return input.BadValue("work", "%s: expected a time above 0", s.Work)
+	case s.Work >= s.Hold():
+		return input.BadValue("work", "%s: expected less than %s, 90 %% of --ttl. Work that outlasts its lease breaks every lock without a fault: chaos odds says how often", s.Work, s.Hold())
+	case s.Hosts < 2 || s.Hosts > scenario.MaxHosts:
+		return input.BadValue("hosts", "%d: expected 2 to %d", s.Hosts, scenario.MaxHosts)
+	case !slices.Contains(workloads.Names(), s.Workload):
+		return input.BadValue("workload", "%q%s", s.Workload, nearest.Instead(s.Workload, workloads.Names()))
+	case s.DownAfter == 0: // a column would take it as not given
+		return input.BadValue("down-after", "0s: expected %s to %s", cluster.DefaultDownAfter, column.MaxTime)
+	case s.Seeds < 0 || s.Seeds > maxSeeds:
+		return input.BadValue("seeds", "%d: expected 0 to %d", s.Seeds, maxSeeds)
+	}
+	return column.Settings{Persistence: s.Persistence, DownAfter: s.DownAfter}.Check()
+}
+
+// OfColumns returns the part that the columns take.
+func (s Settings) OfColumns() column.Settings {
+	return column.Settings{TTL: s.TTL, Persistence: s.Persistence, DownAfter: s.GivenDownAfter, OurDownAfter: s.DownAfter}
+}
+
+// Hold is how long a holder without renewals keeps the lock: almost all of its lease.
+func (s Settings) Hold() time.Duration { return s.TTL * 9 / 10 }
+
+// Lasts is the duration of a fault. It outlasts both a lease and a failover.
+func (s Settings) Lasts() time.Duration {
+	return max(s.TTL, s.DownAfter+2*time.Second) + 2*s.Work + 1400*time.Millisecond
+}
+
+// Retry is the mean time between two tries of a host.
+func (s Settings) Retry() time.Duration {
+	return min(s.TTL/50, 100*time.Millisecond).Round(time.Millisecond)
+}
+
+// LeastOutage is the shortest time without a grant that the table shows. Shorter gaps occur without faults.
+func (s Settings) LeastOutage() time.Duration { return tolerance.LeastOutage(s.TTL) }
+
+// Cycle is about the time in which every host gets the lock once.
+func (s Settings) Cycle() time.Duration { return time.Duration(s.Hosts) * (s.Work + s.Retry()) }
+
+// Rounds is the number of rounds that keep the hosts busy for about two seconds.
+func (s Settings) Rounds() int { return max(2, int(2*time.Second/s.Cycle())) }
+
+// LeadIn is the round of w1 in which the fault comes under traffic.
+func (s Settings) LeadIn() int { return 1 + int(600*time.Millisecond/(s.Work+s.Retry()*3/2)) }
+
+// Margin is how far a moment lies from a command. Real servers can repeat that.
+func (s Settings) Margin() time.Duration { return min(100*time.Millisecond, s.TTL/15) }

@@ -1,0 +1,262 @@
+package rounds
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/commands/versus/search"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history"
+	"lockchaos/internal/report/stats"
+	"lockchaos/internal/testkit/testtier"
+)
+
+// stalled runs a cell as if on real servers. In its first tries, the harness waits for 0.4 s of each 0.5 s. That
+// is less than what the checker calls disturbed.
+func stalled(t *testing.T, row, lock string, tries int) (*trial, []*results.Assessment) {
+	t.Helper()
+	table := planned(t, result.Defaults(), scenario.Local, row, lock)
+	c := table.cells[0]
+	return table, drive(t, table, func(done []*results.Assessment) {
+		table.Read(done)
+		for _, r := range c.runs {
+			if len(r.tries) == 0 || len(r.tries) > tries {
+				continue
+			}
+			x := r.tries[len(r.tries)-1]
+			h, err := history.Open(results.HistoryPath(x.Dir))
+			if err != nil {
+				t.Fatal(err)
+			}
+			for at := time.Duration(0); at < 20*time.Second; at += 500 * time.Millisecond {
+				h.Events = append(h.Events, history.Event{Kind: history.Stall, T: at, Value: int64(400 * time.Millisecond)})
+			}
+			*x = try{Assessment: x.Assessment, of: x.of}
+			c.judge(x, h)
+		}
+	})
+}
+
+func TestDisturbedOutageIsRepeated(t *testing.T) {
+	table, runs := stalled(t, "dies", "sentinel", 1)
+	c := table.cells[0]
+	if c.Traffic == nil || !strings.Contains(c.Traffic.Page, "t1.2") || !strings.Contains(c.Page, "t1") {
+		t.Errorf("the outage is not that of the second try: %+v", c.Traffic)
+	}
+	for _, a := range runs {
+		saved, err := results.Judge(a.Dir)
+		if err != nil || saved.Replaced != (a.Try == 0) {
+			t.Errorf("%s: %v; replaced: %v", a.Key, err, saved.Replaced)
+		}
+	}
+}
+
+func TestDisturbedOutageIsNeverShown(t *testing.T) {
+	table, runs := stalled(t, "dies", "sentinel", maxBusyTries)
+	text := terminal(t, table)
+	if table.cells[0].Traffic != nil || strings.Contains(text, "3.0 s") || !strings.Contains(text, "too busy") {
+		t.Errorf("a disturbed figure is shown:\n%s", text)
+	}
+	if table.gaps() != nil || len(runs) != maxCloseTries+maxBusyTries {
+		t.Errorf("%d runs; a busy machine makes the call fail: %q", len(runs), table.gaps())
+	}
+}
+
+// Load cannot hide an outage, and cannot make a server give a lock twice.
+func TestLoadSpoilsNoOtherResult(t *testing.T) {
+	table, runs := stalled(t, "clock-jump", "single", maxBusyTries)
+	c := table.cells[0]
+	if c.Answer != result.TwoHolders || c.Outage(table.Settings).State != result.NoOutage || len(results.NotReplaced(runs)) != len(runs) {
+		t.Errorf("%d runs:\n%s", len(runs), terminal(t, table))
+	}
+}
+
+func TestGuardsRunOnlyWhereTheLockFails(t *testing.T) {
+	table := simulate(t, result.Defaults(), "clock-jump", "single", "redlock")
+	if failed, held := table.cells[0], table.cells[1]; len(failed.Data) != len(table.Guards) || len(held.Data) != 1 {
+		t.Errorf("%d and %d guards ran", len(failed.Data), len(held.Data))
+	}
+}
+
+func TestOnlyCalmRunsOfTheLockAloneAnswer(t *testing.T) {
+	for name, c := range map[string]struct {
+		guard int
+		try   try
+		want  result.Answer
+	}{
+		"a run with a guard":   {1, try{Findings: found(result.Broken)}, result.OneHolder},
+		"a disturbed try":      {0, try{Findings: found(result.TwoHolders), doubt: tooBusy, busy: true}, result.OneHolder},
+		"an inconclusive try":  {0, try{Findings: found(result.TwoHolders), doubt: "a fault was not proved"}, result.TwoHolders},
+		"an earlier close try": {0, try{Findings: found(result.LateWrite)}, result.LateWrite},
+	} {
+		cell := planned(t, result.Defaults(), scenario.Local, "dies-unreplicated", "sentinel").cells[0]
+		c.try.Assessment = &results.Assessment{}
+		cell.runs[0].tries = []*try{{Assessment: c.try.Assessment, Findings: found(result.OneHolder)}}
+		cell.runs[c.guard].tries = slices.Insert(cell.runs[c.guard].tries, 0, &c.try)
+		cell.fill()
+		if cell.Answer != c.want || (cell.Discarded != "") != c.try.busy {
+			t.Errorf("%s: %s, expected %s; discarded: %q", name, cell.Answer, c.want, cell.Discarded)
+		}
+	}
+}
+
+// With fail_fast, a busy client may never reach the last nodes. One fault then breaks the lock, as in another row.
+func TestBareMajorityIsAnotherRow(t *testing.T) {
+	cut := simulate(t, result.Defaults(), "minority-clock", "redlock:hardened").cells[0]
+	x := planned(t, result.Defaults(), scenario.Local, "clock-jump", "redlock:hardened").cells[0]
+	a := *cut.runs[0].tries[0].Assessment
+	a.Scenario = x.Attempts[0].Scenario.Name
+	if got := x.examine(x.Attempts[0], &a); cut.Answer != result.TwoHolders || !got.busy {
+		t.Errorf("%s; %+v", cut.Answer, got)
+	}
+}
+
+func TestOwnLockGetsFencesIfItHasTokens(t *testing.T) {
+	for lock, fences := range map[string]int{"single": 2, "redsync-single": 0} {
+		a := *simulate(t, result.Defaults(), "paused", lock).cells[0].runs[0].tries[0].Assessment
+		table := planned(t, result.Defaults(), scenario.Local, "paused", "./host")
+		table.Next(nil)
+		a.Key = table.cells[0].runs[0].key()
+		keys, _ := table.Next([]*results.Assessment{&a})
+		if len(keys) != 1+fences || table.Locks[0].Fenced != (fences > 0) {
+			t.Errorf("a host like %s: %v", lock, keys)
+		}
+	}
+}
+
+func TestGuardWithoutWorkIsNotPraised(t *testing.T) {
+	table := simulate(t, result.Defaults(), "clock-jump", "single", "redlock")
+	failed, held := table.cells[0], table.cells[1]
+	fence, a := failed.runs[1], *held.runs[0].tries[0].Assessment
+	a.Key = fence.key()
+	fence.tries = []*try{failed.examine(fence.attempt, &a)}
+	failed.fill()
+	if got := table.Protection(failed.Column, table.Guards[1]).State; got != result.DataUnproved || !fence.again() {
+		t.Errorf("%d; another try: %v", got, fence.again())
+	}
+}
+
+func TestMoment(t *testing.T) {
+	const ms = time.Millisecond
+	asks := func(at time.Duration, host string) history.Event {
+		return history.Event{T: at, Kind: history.Call, Do: history.Acquire, Host: host}
+	}
+	gets := func(host string, result history.Result, validity time.Duration) history.Event {
+		return history.Event{Kind: history.Return, Do: history.Acquire, Host: host, Result: result, Validity: validity}
+	}
+	for name, c := range map[string]struct {
+		events []history.Event
+		want   moment
+	}{
+		"w2 asks too early":      {[]history.Event{asks(0, "w1"), asks(10*ms, "w2"), gets("w1", history.Failed, 0)}, moment{}},
+		"w1 is refused":          {[]history.Event{asks(0, "w1"), gets("w1", history.Failed, 0), asks(10*ms, "w2")}, moment{refused: true}},
+		"its library retries":    {[]history.Event{asks(0, "w1"), asks(2000*ms, "w2")}, moment{refused: true}},
+		"w1 gets it at last":     {[]history.Event{asks(0, "w1"), gets("w1", history.Failed, 0), gets("w1", history.OK, ms), asks(0, "w2")}, moment{contended: true}},
+		"w1 has no own deadline": {[]history.Event{gets("w1", history.OK, 0), asks(0, "w2"), gets("w2", history.OK, 0)}, moment{contended: true, toldInTime: true}},
+	} {
+		got := momentOf(&history.History{Events: c.events})
+		got.to = 0
+		if got != c.want {
+			t.Errorf("%s: %+v, expected %+v", name, got, c.want)
+		}
+	}
+}
+
+func found(a result.Answer) search.Findings { return search.Findings{Answer: a} }
+
+func TestNoClaimWithoutProof(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	for name, spoil := range map[string]func(*cell){
+		"":                             func(*cell) {},
+		"a missing run":                func(c *cell) { c.runs[0].tries = nil },
+		"an unproved fault":            func(c *cell) { c.runs[0].tries[0].doubt = "<script>" },
+		"a failure in the simulation":  func(c *cell) { c.Simulated = result.TwoHolders },
+		"a failure at a random moment": func(c *cell) { c.Rate = new(stats.NewRate(1, 20)) },
+	} {
+		table := simulate(t, result.Defaults(), "restarts-empty slow", "single:hardened")
+		c := table.cells[0]
+		spoil(c)
+		c.fill()
+		needless := table.Protection(c.Column, table.Guards[1]).State == result.NotNeeded
+		right := table.Protection(c.Column, table.Guards[0]).IsRight()
+		if word, isProved := table.shown(holders).Text, name == ""; isProved != (word == "no") || isProved != needless || isProved != right {
+			t.Errorf("%s: %s; the fence is needless: %t; the data is right: %t", name, word, needless, right)
+		}
+	}
+}
+
+// The processes of PostgreSQL wait for each other, also on an idle machine.
+func TestPostgresDoesNotDisturbItself(t *testing.T) {
+	run := simulate(t, result.Defaults(), "dies", "single").cells[0].runs
+	a := run[len(run)-1].tries[0].Assessment
+	for _, c := range []struct {
+		lock, waiter string
+		busy         bool
+	}{{"postgres", "n1", false}, {"postgres", "", true}, {"single", "n1", true}} {
+		h, err := history.Open(results.HistoryPath(a.Dir))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for at := time.Duration(0); at < 10*time.Second; at += 200 * time.Millisecond {
+			h.Events = append(h.Events, history.Event{Kind: history.Stall, Node: c.waiter, T: at, Value: int64(80 * time.Millisecond)})
+		}
+		x := &try{Assessment: a}
+		planned(t, result.Defaults(), scenario.Local, "dies", c.lock).cells[0].judgeTraffic(x, h)
+		if x.busy != c.busy {
+			t.Errorf("%+v: %s", c, x.doubt)
+		}
+	}
+}
+
+// Each further way runs once. The cell takes the failure that needs least, and the guards run in that way.
+func TestFurtherWayDecides(t *testing.T) {
+	table := planned(t, result.Defaults(), scenario.Local, "restarts", "nodes=5 ./host")
+	c := table.cells[0]
+	for _, r := range c.runs {
+		x := &try{Assessment: &results.Assessment{Key: r.key()}, of: r.attempt, Findings: found(result.OneHolder)}
+		if only := r.attempt.Condition; only.Has(result.Race) && only.Has(result.SlowDisk) {
+			x.Answer = result.TwoHolders
+		} else if only.Has(result.Race) {
+			x.Answer = result.LateWrite
+		}
+		if r.isAlone() {
+			r.tries, r.asked = []*try{x}, 1
+		}
+	}
+	c.fill()
+	if c.Answer != result.LateWrite || c.Search.Only.Short != "race" {
+		t.Errorf("%s, %+v", c.Answer, c.Search.Only)
+	}
+	for _, r := range c.runs {
+		if isGuard := !r.isAlone() && !r.guard.Tokens; isGuard && c.needs(r) != (r.attempt == c.decisive) {
+			t.Errorf("%s runs in the way %q: %t", r.guard.Name, r.attempt.Words, c.needs(r))
+		}
+	}
+}
+
+// A stale holder shows the bug of etcd's client only if nothing else kept it.
+func TestKnownBug(t *testing.T) {
+	for _, c := range []struct{ row, lock, finding, want string }{
+		{"cut-off", "etcd", checker.StaleHolder, "YES (bug)"},
+		{"cut-off", "etcd", checker.DoubleGrant, "YES"},
+		{"paused", "etcd", checker.StaleHolder, "YES"},
+		{"cut-off", "postgres", checker.StaleHolder, "YES"},
+	} {
+		table := planned(t, result.Defaults(), scenario.Local, c.row, c.lock)
+		cell := table.cells[0]
+		verdict := &checker.Verdict{Findings: []checker.Finding{{ID: c.finding}}}
+		x := &try{Assessment: &results.Assessment{Verdict: verdict}, of: cell.Attempts[0], Findings: found(result.TwoHolders)}
+		x.known = cell.knownBug(x)
+		cell.runs[0].tries = []*try{x}
+		cell.fill()
+		named := strings.Contains(table.shown(holders).Note, "etcd/late-done")
+		if got := table.shown(holders).Text; got != c.want || named != (got == "YES (bug)") {
+			t.Errorf("%v: %q, and the legend is %q", c, got, table.shown(holders).Note)
+		}
+	}
+}

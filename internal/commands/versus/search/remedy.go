@@ -1,0 +1,190 @@
+package search
+
+import (
+	"slices"
+
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/remedy"
+	"lockchaos/internal/engine/runner"
+)
+
+// This file finds the safeguards that prevent a failure. The search must find no way to break the changed column, and
+// the run that broke the lock must then pass in the world of the comparison.
+
+// lacking lists the safeguards that the column of a cell lacks, the cheapest first. A later one may replace an earlier one.
+func (c *Cell) lacking() (all []remedy.Remedy) {
+	rank := 0
+	add := func(isMissing bool, r remedy.Remedy) {
+		rank++
+		r.Rank = rank
+		if c.lock.System.Sentinels > 0 {
+			r = r.OnSentinels()
+		}
+		if isMissing {
+			all = append(all, r)
+		}
+	}
+	l := c.lock
+	s, client, replicas := l.Setup, l.Column.Lock, l.ReplicasEach()
+	hasSentinels, delay := l.System.Sentinels > 0, l.SafeDelay()
+	if hasSentinels { // it must also do for a longer down-after
+		delay = max(delay, column.AboveLag+column.FailoverTime)
+	}
+	add(!s.NoEviction, remedy.NoEviction())
+	if l.System.OneAddress { // a service starts its servers itself, and with one replica, a failover would stop all writes
+		return all
+	}
+	add(client.Tries > 1, remedy.OneTry())
+	add(client.SetNXOnExtend, remedy.NoSetOnExtend())
+	add(hasSentinels && !s.PauseWrites, remedy.Handover())
+	add(s.Persistence != cluster.PersistAlways, remedy.SyncEachWrite())
+	add(s.RestartDelay < delay, remedy.RestartDelay(delay))
+	add(hasSentinels && s.DownAfter < column.AboveLag, remedy.DownAfter(column.AboveLag))
+	for n := 1; n <= replicas; n++ {
+		// If it needs all replicas, a new master refuses each write. That only hides a lost lock till the old one is back.
+		onlyHides := n == replicas && c.row.id != splitRow
+		lacksMinimum := s.MinReplicas < n || s.MinReplicas == n && s.MaxLag > 1
+		add(lacksMinimum && !onlyHides, remedy.MinReplicas(n, replicas))
+		waitsAlways := client.WaitOnExtend && client.WaitChecked
+		lacksWait := client.Wait < n || client.Wait == n && !waitsAlways
+		add(hasSentinels && !l.External() && lacksWait, remedy.Wait(n, replicas))
+	}
+	return all
+}
+
+func (c *Cell) remedyOf(safeguards []remedy.Remedy) *result.Remedy {
+	r := &result.Remedy{Safeguards: safeguards, Settings: c.lock.Fitting(remedy.Settings(safeguards)), Answer: result.Unclear}
+	for _, s := range safeguards {
+		r.Lines = append(r.Lines, s.Title)
+	}
+	return r
+}
+
+// searchRemedy finds few safeguards with which no way breaks a cell. A whole search is slow, so it first drops each
+// one that the ways found so far do not need. If the rest fails, that gives one more way. A plain column gets no
+// remedy, because its hardened twin is the answer.
+func (c *Cell) searchRemedy(bubble func(func()), broken Found) (*result.Remedy, error) {
+	if !c.lock.Changed || !broken.Answer.Failed() {
+		return nil, nil
+	}
+	for known := [][]int{broken.Picks}; ; {
+		needed, answer, err := c.needed(bubble, known)
+		if err != nil {
+			return nil, err
+		}
+		r := c.remedyOf(needed)
+		if answer.Failed() {
+			r.Answer = answer
+			return r, nil
+		}
+		changed, err := c.lock.with(r.Settings)
+		if err != nil {
+			return nil, err
+		}
+		found, err := search(bubble, c.row, changed)
+		if err != nil || !found.Answer.Failed() {
+			r.Ways = found.Ways
+			return r, err
+		}
+		if slices.ContainsFunc(known, func(picks []int) bool { return slices.Equal(picks, found.Picks) }) {
+			return r, nil // the way does not repeat, so nothing is proved
+		}
+		known = slices.Insert(known, 0, found.Picks)
+	}
+}
+
+// needed returns safeguards with which the ways pass, or else all safeguards and their failure.
+func (c *Cell) needed(bubble func(func()), ways [][]int) ([]remedy.Remedy, result.Answer, error) {
+	needed := c.lacking()
+	answer, err := c.replay(bubble, needed, ways)
+	if err != nil || answer.Failed() {
+		return needed, answer, err
+	}
+	for i := range slices.Backward(needed) {
+		fewer := slices.Delete(slices.Clone(needed), i, i+1)
+		without, err := c.replay(bubble, fewer, ways)
+		if err != nil {
+			return nil, result.Unclear, err
+		}
+		if without == result.OneHolder || without == answer {
+			needed, answer = fewer, without
+		}
+	}
+	return needed, answer, nil
+}
+
+// replay simulates ways of a cell with safeguards, and returns the worst answer.
+func (c *Cell) replay(bubble func(func()), safeguards []remedy.Remedy, ways [][]int) (result.Answer, error) {
+	changed, err := c.lock.with(remedy.Settings(safeguards))
+	if err != nil {
+		return result.Unclear, err
+	}
+	answer := result.OneHolder
+	for _, picks := range ways {
+		run, err := worst(c.row, changed, &way{picks: picks}).simulate(bubble, runner.DefaultSeed)
+		if err != nil || run.answer.Failed() {
+			return run.answer, err
+		}
+		if run.answer == result.Unclear {
+			answer = result.Unclear
+		}
+	}
+	return answer, nil
+}
+
+// propose plans the run that proves the remedy of a search.
+func (c *Cell) propose(s Sample) error {
+	c.Proposed = s.Remedy
+	if s.Remedy == nil || s.Remedy.Ways == 0 {
+		return nil
+	}
+	return c.planProof(func(changed *lock) []*draft { return confirming(c.row, changed, s.Found.Picks) })
+}
+
+// proposeAll tries all safeguards together on a user's Redis that the simulation lacks.
+func (c *Cell) proposeAll() error {
+	if c.lock.Theirs == nil {
+		return nil
+	}
+	c.Proposed = c.remedyOf(c.lacking())
+	if c.Proposed.Safeguards == nil {
+		return nil
+	}
+	return c.planProof(func(changed *lock) []*draft { return realWays(c.row, changed) })
+}
+
+func (c *Cell) planProof(ways func(changed *lock) []*draft) error {
+	changed, err := c.lock.with(c.Proposed.Settings)
+	if err != nil {
+		return err
+	}
+	c.Proof = newCell(c.row, changed)
+	c.Proposed.HoldsIf = c.Proof.HoldsIf
+	return c.Proof.stage(ways(changed)...)
+}
+
+// proposed returns the safeguards of a column that wait for their proof.
+func (p *Plan) proposed(l *lock) (all []remedy.Remedy) {
+	for _, c := range p.Cells {
+		if c.lock == l && c.Proof != nil {
+			all = append(all, c.Proposed.Safeguards...)
+		}
+	}
+	return remedy.Distinct(all)
+}
+
+// planTogether plans the run that measures the outage with all safeguards at once.
+func (c *Cell) planTogether(safeguards []remedy.Remedy) error {
+	if len(safeguards) == 0 {
+		return nil
+	}
+	changed, err := c.lock.with(remedy.Settings(safeguards))
+	if err != nil {
+		return err
+	}
+	changed.Name += "-together"
+	c.Together = newCell(c.row, changed)
+	return c.Together.planTraffic()
+}

@@ -1,0 +1,93 @@
+package column
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"strconv"
+	"time"
+
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/engine/scenario"
+)
+
+// This file has the settings of servers behind one address.
+
+// Address describes a failover behind one address.
+type Address struct {
+	// Gap is the time in which the address leads nowhere after it has dropped its connections.
+	Gap time.Duration `json:"gap"`
+	// Lags is set if the replica lacks the latest writes.
+	Lags   bool `json:"lags"`
+	NoWait bool `json:"no_wait,omitempty"`
+}
+
+const (
+	onManaged  = nodeCount + "=" + string(scenario.LayoutManaged)
+	gapName    = "gap"
+	lagName    = "lag"
+	noWaitName = "no_wait"
+)
+
+// putBehindAddress moves a lock for one Redis to a primary with a replica.
+func (c *Column) putBehindAddress() error {
+	if !c.Lock.OnOneRedis() && !c.System.OneAddress {
+		return fmt.Errorf("%s: only a lock for one Redis runs behind one address, but this one uses %s", onManaged, topology(c.System))
+	}
+	c.Lock.Layout = scenario.LayoutManaged
+	return nil
+}
+
+// managedSetup gives the servers the defaults of managed services. A gap as long as the lease would hide a lost lock.
+func (c *Column) managedSetup() {
+	c.Setup.Address = &Address{Gap: (c.settings.TTL / 4).Round(time.Millisecond), Lags: true}
+	c.Setup.DownAfter = 0
+	if c.Theirs == nil {
+		c.Setup.Eviction, c.Setup.NoEviction = cluster.EvictVolatile, false
+	}
+	c.KeepOwnTimeouts()
+}
+
+func (a *Address) set(name, value string) (err error) {
+	if name == gapName {
+		a.Gap, err = timeBetween(value, time.Millisecond, MaxTime)
+		return err
+	}
+	flag := map[string]*bool{lagName: &a.Lags, noWaitName: &a.NoWait}[name]
+	if *flag, err = strconv.ParseBool(value); err != nil {
+		return errors.New("expected true or false")
+	}
+	return nil
+}
+
+// KeepOwnTimeouts tells the host of a library to keep the default timeouts and pool of its client. They decide how long an
+// outage lasts.
+func (c *Column) KeepOwnTimeouts() {
+	if c.Lock.Title() == "" {
+		return
+	}
+	settings := map[string]any{"own_timeouts": true, "own_pool": true}
+	maps.Copy(settings, c.Lock.Settings)
+	c.Lock.Settings = settings
+}
+
+// hardenManaged adds the safeguards that a managed service allows.
+func (c *Column) hardenManaged(options map[string]any) {
+	if c.Lock.System != string(scenario.LayoutManaged) || options["wait"] == 0.0 { // other locks cannot send WAIT
+		return
+	}
+	own := maps.Clone(options)
+	maps.Copy(options, map[string]any{"wait": 1, "wait_on_extend": true})
+	maps.Copy(options, own)
+}
+
+func (a *Address) words() []string {
+	if a == nil {
+		return nil
+	}
+	all := []string{"a gap of " + a.Gap.String() + " after dropped connections"}
+	if a.NoWait {
+		all = append(all, "no command WAIT")
+	}
+	return all
+}

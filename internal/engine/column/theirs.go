@@ -1,0 +1,287 @@
+package column
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"lockchaos/internal/client/locks/size"
+	"lockchaos/internal/cluster"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/protocol/redisconf"
+)
+
+// This file gives a column the Redis of the user. Each of these wins over those before it: the defaults of Redis,
+// the flags, the files, hardened, and single settings.
+
+// The settings of a column that are read before its servers are known.
+const (
+	stock        = "stock"
+	configFile   = "config"
+	masterName   = "master"
+	nodeCount    = "nodes"
+	replicaCount = "replicas"
+)
+
+// ownNames has the settings of a column that stand for one of Redis.
+var ownNames = map[string]string{
+	redisconf.AppendOnly: "persistence", redisconf.AppendFsync: "persistence", redisconf.NoSyncOnRewrite: "persistence",
+	redisconf.MinReplicas: "min_replicas", redisconf.DownAfter: "down_after", redisconf.Replicas: replicaCount,
+}
+
+// Theirs says what became of the settings of a user's Redis, as lines of a conf file.
+type Theirs struct {
+	Taken    []string `json:"taken"`
+	NotTried []string `json:"not_tried,omitempty"`
+	// Assumed has the settings of the runs that the user has not given.
+	Assumed []string `json:"assumed,omitempty"`
+
+	isStock bool
+	// isManaged is set behind one address, where the memory has a limit by default.
+	isManaged bool
+	sources   []redisconf.Config // the files, and last the single settings
+	wanted    redisconf.Config   // all of them together
+}
+
+// nameIn returns the name in NAME=VALUE, with today's name for an old one of Redis.
+func nameIn(setting string) string {
+	name, _, _ := strings.Cut(setting, "=")
+	return cmp.Or(redisconf.Name(name), name)
+}
+
+// valuesOf returns each value that was given for a name.
+func valuesOf(chosen []string, name string) (all []string) {
+	for _, setting := range chosen {
+		if _, value, _ := strings.Cut(setting, "="); nameIn(setting) == name {
+			all = append(all, value)
+		}
+	}
+	return all
+}
+
+// describesRedis reports whether a setting makes a column start from the defaults of Redis.
+func describesRedis(setting string) bool {
+	name := nameIn(setting)
+	return name == stock || name == configFile || name == masterName || redisconf.Name(name) != ""
+}
+
+// readTheirs returns nil if no setting describes a Redis.
+func readTheirs(chosen []string) (*Theirs, error) {
+	if !slices.ContainsFunc(chosen, describesRedis) {
+		return nil, nil
+	}
+	files, err := redisconf.Read(valuesOf(chosen, configFile), cmp.Or(valuesOf(chosen, masterName)...))
+	if err != nil {
+		return nil, err
+	}
+	single := redisconf.Config{}
+	for _, name := range redisconf.Names() {
+		for _, value := range valuesOf(chosen, name) {
+			err = errors.Join(err, single.Set(name, value))
+		}
+	}
+	t := &Theirs{isStock: names(chosen, stock), sources: append(files, single), wanted: redisconf.Config{}}
+	for _, source := range t.sources {
+		maps.Copy(t.wanted, source)
+	}
+	return t, err
+}
+
+// resize gives the lock its number of nodes or replicas.
+func (c *Column) resize(chosen []string) (err error) {
+	if c.Theirs != nil && c.System.Sentinels > 0 {
+		c.Lock.Replicas = min(c.Theirs.wanted.Number(redisconf.Replicas), size.MostReplicas)
+	}
+	for _, value := range valuesOf(chosen, replicaCount) {
+		c.Lock.Replicas, err = strconv.Atoi(value)
+		if err != nil || c.Lock.Replicas < 1 || c.Lock.Replicas > size.MostReplicas {
+			return fmt.Errorf("%s=%s: expected 1 to %d", replicaCount, value, size.MostReplicas)
+		}
+	}
+	for _, value := range valuesOf(chosen, nodeCount) {
+		if value == string(scenario.LayoutManaged) {
+			continue
+		}
+		if !c.System.OnThree {
+			return fmt.Errorf("%s=%s: expected %s", nodeCount, value, onManaged)
+		}
+		n, err := strconv.Atoi(value)
+		if err != nil || n < size.FewestNodes || n > size.MostNodes {
+			return fmt.Errorf("%s=%s: expected %d to %d", nodeCount, value, size.FewestNodes, size.MostNodes)
+		}
+		c.Lock.Layout = scenario.Layout(strconv.Itoa(n))
+	}
+	c.System = c.Lock.Topology()
+	return nil
+}
+
+// ReplicasEach returns the number of replicas of one master.
+func (c *Column) ReplicasEach() int { return c.System.Replicas / c.System.Nodes }
+
+// timeoutName returns the setting that says when a silent master is replaced.
+func (c *Column) timeoutName() string {
+	if c.System.Sharded {
+		return redisconf.NodeTimeout
+	}
+	return redisconf.DownAfter
+}
+
+// longestDownAfter leaves room for a lease that outlasts the failover. Without one, the search would miss a lost lock.
+const longestDownAfter = MaxTime / 2
+
+// theirSetup returns the servers that come nearest to those of the user.
+func (c *Column) theirSetup() Setup {
+	conf := c.Theirs.wanted
+	s := Setup{Persistence: persistenceOf(conf), Eviction: evictionOf(c.Theirs.memory())}
+	s.NoEviction = s.Eviction == "" || s.Eviction == cluster.EvictNone
+	if c.isFromFlag(redisconf.AppendOnly) {
+		s.Persistence = c.settings.Persistence
+	}
+	if c.System.Replicas == 0 {
+		return s
+	}
+	timeout := time.Duration(conf.Number(c.timeoutName())) * time.Millisecond
+	s.DownAfter = min(max(timeout, cluster.DefaultDownAfter), longestDownAfter)
+	if c.isFromFlag(c.timeoutName()) {
+		s.DownAfter = c.settings.DownAfter
+	}
+	if c.System.Sentinels > 0 {
+		s.StockTimers = true
+		s.FailoverTimeout = time.Duration(conf.Number(redisconf.FailoverTimeout)) * time.Millisecond
+	}
+	s.MaxLag = conf.Number(redisconf.MaxLag)
+	if s.MaxLag > 0 { // a lag of 0 switches the check off
+		s.MinReplicas = conf.Number(redisconf.MinReplicas)
+	}
+	return s
+}
+
+// isFromFlag reports whether --persistence or --down-after decides a setting: the user gave the flag, and the
+// column's settings of Redis are silent on it.
+func (c *Column) isFromFlag(name string) bool {
+	has := func(name string) bool { return c.Theirs.wanted[name] != "" }
+	if ownNames[name] == "persistence" {
+		return c.settings.Persistence != "" && !has(redisconf.AppendOnly) && !has(redisconf.AppendFsync)
+	}
+	return name == c.timeoutName() && c.settings.DownAfter != 0 && !has(name)
+}
+
+func persistenceOf(conf redisconf.Config) string {
+	switch {
+	case conf.Get(redisconf.AppendOnly) == "no": // a snapshot is almost always older than a lock
+		return cluster.PersistNone
+	case conf.Get(redisconf.AppendFsync) == "always" && conf.Get(redisconf.NoSyncOnRewrite) == "no":
+		return cluster.PersistAlways
+	}
+	return cluster.PersistEverySec
+}
+
+// evictionOf returns "" for a memory without a limit. Policies that differ only in their order can evict the same keys.
+func evictionOf(limit, policy string) string {
+	if limit == "0" {
+		return ""
+	}
+	keys, _, _ := strings.Cut(policy, "-")
+	return cmp.Or(map[string]string{"allkeys": cluster.EvictAny, "volatile": cluster.EvictVolatile}[keys], cluster.EvictNone)
+}
+
+// HasNoLimit reports whether the servers have maxmemory 0.
+func (c *Column) HasNoLimit() bool { return (c.Stock || c.Theirs != nil) && c.Setup.Eviction == "" }
+
+// ofOurSentinels has the settings that no column can change.
+var ofOurSentinels = redisconf.Config{redisconf.Quorum: "2", redisconf.OtherSentinels: "2"}
+
+// inEffect returns the settings of the runs. It leaves out those that have no effect.
+func (c *Column) inEffect() redisconf.Config {
+	s := c.Setup
+	limit, _ := c.Theirs.memory()
+	conf := redisconf.Config{redisconf.AppendOnly: "no", redisconf.MaxMemory: limit}
+	if s.Persistence == cluster.PersistSnapshots {
+		conf[redisconf.Save] = redisconf.Default(redisconf.Save)
+	}
+	if s.appends() {
+		conf[redisconf.AppendOnly], conf[redisconf.AppendFsync] = "yes", s.Persistence
+	}
+	if s.Persistence == cluster.PersistAlways {
+		conf[redisconf.NoSyncOnRewrite] = "no"
+	}
+	if s.Eviction != "" {
+		conf[redisconf.Policy] = s.Eviction
+	}
+	if c.System.Replicas > 0 {
+		conf[redisconf.MinReplicas] = strconv.Itoa(s.MinReplicas)
+	}
+	if c.failsOverByItself() {
+		conf[c.timeoutName()] = fmt.Sprint(s.DownAfter.Milliseconds())
+	}
+	if s.MinReplicas > 0 {
+		conf[redisconf.MaxLag] = strconv.Itoa(max(1, s.MaxLag))
+	}
+	if c.System.Sentinels > 0 {
+		conf[redisconf.Replicas] = strconv.Itoa(c.System.Replicas)
+		conf[redisconf.FailoverTimeout] = fmt.Sprint(s.FailoverTimeout.Milliseconds())
+		maps.Copy(conf, ofOurSentinels)
+	}
+	if c.System.Sharded {
+		conf[redisconf.ClusterEnabled] = "yes"
+	}
+	return conf
+}
+
+// account lists each setting as taken, as assumed, or as not tried.
+func (c *Column) account(chosen []string) {
+	t, ran := c.Theirs, c.inEffect()
+	for _, name := range redisconf.Names() {
+		switch {
+		case ran[name] == "":
+		case c.isAssumed(name, chosen):
+			t.Assumed = append(t.Assumed, ran.Line(name))
+		default:
+			t.Taken = append(t.Taken, ran.Line(name))
+		}
+		for _, source := range t.sources {
+			line := source.Line(name) + c.whyNotTried(name, ran)
+			differs := source[name] != "" && source[name] != ran.Get(name)
+			if differs && !slices.Contains(t.NotTried, line) {
+				t.NotTried = append(t.NotTried, line)
+			}
+		}
+	}
+}
+
+func (c *Column) whyNotTried(name string, ran redisconf.Config) string {
+	switch {
+	case ran[name] != "":
+		return " (ran with " + strings.TrimPrefix(ran.Line(name), name+" ") + ")"
+	case name == redisconf.Save:
+		return " (snapshots count as no persistence)"
+	case name == redisconf.Policy:
+		return " (maxmemory 0 evicts nothing)"
+	case name == redisconf.AppendFsync:
+		return " (it needs appendonly yes)"
+	case name == redisconf.NoSyncOnRewrite:
+		return " (no write is synced during a rewrite)"
+	case name == redisconf.ClusterEnabled:
+		return " (see --locks cluster)"
+	case c.System.Replicas == 0:
+		return " (this lock has no replicas)"
+	}
+	return ""
+}
+
+// shown returns the settings for the head of a column, in which a file has only its name.
+func shown(chosen []string) (all []string) {
+	for _, setting := range chosen {
+		if path, isFile := strings.CutPrefix(setting, configFile+"="); isFile && filepath.Ext(path) != "" {
+			setting = filepath.Base(path)
+		}
+		all = append(all, setting)
+	}
+	return all
+}

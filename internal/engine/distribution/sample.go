@@ -1,0 +1,169 @@
+package distribution
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"sort"
+	"time"
+
+	"lockchaos/internal/engine/distribution/measured"
+)
+
+// tailValues is the number of measured values that set the slope of the tail.
+const tailValues = 10
+
+// MinValues is the smallest number of measured values for a law.
+const MinValues = 2 * tailValues
+
+// Sample is the measured times behind a law.
+type Sample struct {
+	N int
+	// Longest returns the time that k others exceed. In a histogram, it is interpolated.
+	Longest func(k int) float64
+	// Open is the number of times that are only known to be at least Longest(0): those above the last
+	// bucket of a histogram.
+	Open int
+
+	buckets []measured.Bucket
+}
+
+// Over returns how many times exceed a limit, at least and at most. The two differ only in a histogram.
+func (s *Sample) Over(limit float64) (least, most int) {
+	if s.buckets == nil {
+		n := sort.Search(s.N, func(k int) bool { return s.Longest(k) <= limit })
+		return n, n
+	}
+	from := 0.0
+	for _, b := range s.buckets {
+		if from >= limit {
+			least += b.Count
+		}
+		if from = b.To; b.To > limit {
+			most += b.Count
+		}
+	}
+	return least, most
+}
+
+// Capped returns the number of times that pile up at the longest one, as they do at a timeout. It
+// returns 0 if the times just below them are as frequent.
+func (s *Sample) Capped() int {
+	above := func(part float64) int {
+		return sort.Search(s.N, func(k int) bool { return s.Longest(k) <= part*s.Longest(0) })
+	}
+	if top := above(0.99); s.buckets == nil && top >= 3 && top > above(0.95)-top {
+		return top
+	}
+	return 0
+}
+
+// law takes each measured time as it is. A fitted tail begins only at the longest one.
+func (s *Sample) law() Law {
+	n, cut := float64(s.N), max(s.Open, s.Capped())
+	t := tail{share: float64(max(1, s.Open)) / (n + 1), from: s.Longest(0), slope: s.slope(cut)}
+	heavy := t
+	heavy.share = max(t.share, float64(cut)/(n+1)) // without the timeout, these times would have been longer
+	body := func(share float64) float64 { return s.Longest(min(int(share*n), s.N-1)) }
+	return Law{
+		Text: fmt.Sprintf("%d measured values, and a lognormal tail beyond the longest", s.N), Sample: s,
+		Above:    t.withBody(body, t.lognormal),
+		Heavy:    &Law{Text: "Pareto tail", Above: heavy.withBody(body, heavy.pareto)},
+		Resample: func(r *rand.Rand) Law { return s.resample(r).law() },
+	}
+}
+
+// slope estimates the slope of the tail (Hill). cut is the number of longest times that were cut short.
+func (s *Sample) slope(cut int) float64 {
+	used := min(tailValues, s.N-cut-1)
+	switch {
+	case s.Open > 0: // the buckets say nothing about the times above them
+		return maxSlope
+	case used < 1 || s.Longest(cut+used) == 0:
+		return 0
+	}
+	from := s.Longest(cut + used)
+	sum := float64(cut) * math.Log(s.Longest(0)/from)
+	for k := cut; k < cut+used; k++ {
+		sum += math.Log(s.Longest(k) / from)
+	}
+	return min(sum/float64(used), maxSlope)
+}
+
+// resample draws the same number of times, with replacement. Their places among the measured times
+// are sums of exponential steps. It draws these sums for each of the longest times, and then for ever
+// fewer, so a million values cost no more than a thousand.
+func (s *Sample) resample(r *rand.Rand) *Sample {
+	ranks, sums := []int{-1}, []float64{0}
+	for k := -1; k < s.N; {
+		step := min(1+k/64, s.N-k)
+		k += step
+		ranks, sums = append(ranks, k), append(sums, sums[len(sums)-1]+gaps(step, r))
+	}
+	place := func(k int) int {
+		i, _ := slices.BinarySearch(ranks, k)
+		at := sums[i] - (sums[i]-sums[i-1])*float64(ranks[i]-k)/float64(ranks[i]-ranks[i-1])
+		return min(int(at/sums[len(sums)-1]*float64(s.N)), s.N-1)
+	}
+	return &Sample{
+		N: s.N, Longest: func(k int) float64 { return s.Longest(place(k)) }, buckets: s.buckets,
+		Open: sort.Search(s.N, func(k int) bool { return place(k) >= s.Open }),
+	}
+}
+
+// Of returns the law of the times in a file.
+func Of(t *measured.Times) (Law, error) {
+	values := slices.Clone(t.Values)
+	slices.Sort(values)
+	s := &Sample{N: len(values), Longest: func(k int) float64 { return values[len(values)-1-k] }, buckets: t.Buckets}
+	for _, b := range t.Buckets {
+		s.N, s.Open, s.Longest = s.N+b.Count, b.Count, s.inBucket // the last bucket has no end
+	}
+	switch {
+	case s.N < MinValues:
+		return Law{}, fmt.Errorf("%d values, expected at least %d", s.N, MinValues)
+	case s.Longest(0) == 0:
+		return Law{}, fmt.Errorf("all %d values are 0: measure in a smaller unit", s.N)
+	}
+	return s.law(), nil
+}
+
+// inBucket spreads the times of a bucket evenly, as Prometheus does.
+func (s *Sample) inBucket(k int) float64 {
+	for _, b := range slices.Backward(s.buckets) {
+		switch {
+		case k >= b.Count:
+			k -= b.Count
+		case math.IsInf(b.To, 1):
+			return b.From
+		default:
+			return b.To - (b.To-b.From)*float64(k)/float64(b.Count)
+		}
+	}
+	return 0
+}
+
+// Measured returns the law of measured values.
+func Measured(values []time.Duration) (Law, error) {
+	t := &measured.Times{Values: make([]float64, len(values))}
+	for i, v := range values {
+		t.Values[i] = v.Seconds()
+	}
+	return Of(t)
+}
+
+// gaps draws the sum of n exponential gaps, by the method of Marsaglia and Tsang. gonum's distuv has it
+// too, but would add its linear algebra to the playground's download.
+func gaps(n int, r *rand.Rand) float64 {
+	if n == 1 {
+		return r.ExpFloat64()
+	}
+	for d := float64(n) - 1.0/3; ; {
+		z := r.NormFloat64()
+		cube := math.Pow(1+z/math.Sqrt(9*d), 3)
+		if cube > 0 && math.Log(r.Float64()) < z*z/2+d*(1-cube+math.Log(cube)) {
+			return d * cube
+		}
+	}
+}

@@ -1,0 +1,214 @@
+package results
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lockchaos/checker"
+	"lockchaos/internal/text/prose"
+)
+
+// Trust says whether other runs of the batch support the verdict of a run.
+type Trust struct {
+	// Control is the worst outcome of the control: the same run without its faults. It is absent if
+	// there is no control.
+	Control checker.Outcome `json:"control,omitempty"`
+	// Canary is the outcome of the run that must be violated. Only suites have a canary.
+	Canary checker.Outcome `json:"canary,omitempty"`
+	// Missing describes planned runs that do not exist, because shards are missing or the batch was
+	// interrupted. It is absent if all runs exist.
+	Missing string `json:"missing,omitempty"`
+	// Doubts lists the reasons not to trust the verdict.
+	Doubts []string `json:"doubts,omitempty"`
+}
+
+// Incomplete marks all runs of a batch as untrusted because some planned runs are missing.
+func Incomplete(as []*Assessment, words string) {
+	for _, a := range as {
+		a.Trust = &Trust{Missing: words, Doubts: []string{words}}
+	}
+}
+
+// failed is the outcome of a run that failed, which may have no verdict.
+const failed checker.Outcome = "error"
+
+// outcome returns the outcome of a run, or failed.
+func (a *Assessment) outcome() checker.Outcome {
+	if a.Verdict == nil || a.Error != "" {
+		return failed
+	}
+	return a.Verdict.Outcome
+}
+
+// Trusted reports whether there is no reason to doubt this run.
+func (a *Assessment) Trusted() bool { return a.Trust == nil || len(a.Trust.Doubts) == 0 }
+
+// Doubted reports whether there is a reason to doubt this run other than missing runs.
+func (a *Assessment) Doubted() bool {
+	return a.Trust != nil && slices.ContainsFunc(a.Trust.Doubts, func(d string) bool { return d != a.Trust.Missing })
+}
+
+// AssessTrust sets the trust of all runs of a batch:
+//
+// - If a control is not as expected, the other runs of its scenario are untrusted.
+// - If the canary is not violated, all runs are untrusted.
+// - If as does not contain the canary, earlier doubts about the canary remain.
+// - If as does not contain the control of a run, earlier doubts about that control remain.
+func AssessTrust(as []*Assessment) {
+	controls := map[string][]*Assessment{}
+	var canary *Assessment
+	for _, a := range NotReplaced(as) {
+		if a.Control {
+			controls[a.Scenario] = append(controls[a.Scenario], a)
+		}
+		if a.Canary {
+			canary = a
+		}
+	}
+	for _, a := range as {
+		var control []*Assessment
+		if !a.Control {
+			control = controls[a.Scenario]
+		}
+		if canary == nil && control == nil {
+			continue
+		}
+		t := &Trust{}
+		if a.Trust != nil {
+			*t = *a.Trust
+			t.Doubts = slices.DeleteFunc(slices.Clone(t.Doubts), func(doubt string) bool {
+				switch {
+				case doubt == t.Missing: // keep it: the existing runs cannot show whether planned runs are missing
+					return false
+				case strings.HasPrefix(doubt, ofCanary):
+					return canary != nil
+				}
+				return control != nil
+			})
+		}
+		if control != nil {
+			doubtControl(t, control)
+		}
+		if canary != nil {
+			doubtCanary(t, canary)
+		}
+		a.Trust = t
+	}
+}
+
+// ofCanary is the beginning of a doubt about the canary.
+const ofCanary = "the canary "
+
+func doubtControl(t *Trust, control []*Assessment) {
+	worst := control[0]
+	for _, c := range control {
+		if rank(c) > rank(worst) {
+			worst = c
+		}
+	}
+	t.Control = worst.outcome()
+	switch {
+	case worst.AsExpected:
+	case worst.Lock != "" && t.Control == checker.Violated: // the same words for all scenarios, so that a report prints them once
+		t.Doubts = append(t.Doubts, "the lock fails without any fault, too, so these runs do not show what a fault does")
+	default:
+		t.Doubts = append(t.Doubts, fmt.Sprintf(
+			"the control of %s (the same run without faults) is not as expected: %s; so the results of its other runs may not come from their faults (if the lock fails without any fault, set control: none)",
+			worst.Scenario, reasonOf(worst)))
+	}
+}
+
+// rank returns the rank of a control's result. The worst result has the highest rank.
+func rank(a *Assessment) int {
+	if a.AsExpected {
+		return -1
+	}
+	return slices.Index([]checker.Outcome{checker.Safe, checker.Inconclusive, failed, checker.Violated}, a.outcome())
+}
+
+func reasonOf(a *Assessment) string {
+	if a.Error != "" {
+		return "it failed: " + a.Error
+	}
+	if len(a.Differences) > 0 {
+		return a.Differences[0].Text
+	}
+	return string(a.outcome())
+}
+
+func doubtCanary(t *Trust, canary *Assessment) {
+	t.Canary = canary.outcome()
+	switch {
+	case t.Canary != checker.Violated:
+		t.Doubts = append(t.Doubts, fmt.Sprintf(
+			ofCanary+"%s must be broken, but %s: the suite proves nothing", canary.Key, outcomeWords(canary)))
+	case !canary.Verdict.FoundByBoth():
+		t.Doubts = append(t.Doubts, fmt.Sprintf(
+			ofCanary+"%s is broken, but the two oracles do not agree on the violation: the suite proves nothing", canary.Key))
+	}
+}
+
+func outcomeWords(a *Assessment) string {
+	if a.Error != "" {
+		return "it failed: " + a.Error
+	}
+	return "it is " + prose.Outcome(a.outcome())
+}
+
+// SaveVerdict writes the verdict of a run into its directory.
+func (a *Assessment) SaveVerdict() error {
+	if a.Dir == "" || a.Verdict == nil || a.Kept {
+		return nil
+	}
+	if err := Save(a.Dir, VerdictFile, a); err != nil {
+		return fmt.Errorf("save the verdict: %w", err)
+	}
+	return nil
+}
+
+// SaveTrust sets the trust of all runs of a batch, and saves their verdicts.
+func SaveTrust(as []*Assessment) error {
+	AssessTrust(as)
+	var all error
+	for _, a := range as {
+		if a.Trust != nil {
+			all = errors.Join(all, a.SaveVerdict())
+		}
+	}
+	return all
+}
+
+// SaveTrustByBatch does the same as SaveTrust for runs of several batches.
+func SaveTrustByBatch(as []*Assessment) error {
+	var order []string
+	byDir := map[string][]*Assessment{}
+	for _, a := range as {
+		dir := a.batch()
+		if byDir[dir] == nil {
+			order = append(order, dir)
+		}
+		byDir[dir] = append(byDir[dir], a)
+	}
+	var all error
+	for _, dir := range order {
+		if dir != "" { // a history outside a run directory has no batch
+			all = errors.Join(all, SaveTrust(byDir[dir]))
+		}
+	}
+	return all
+}
+
+// batch returns the directory of the batch of a run, or "" if it is unknown.
+func (a *Assessment) batch() string {
+	if a.Dir == "" {
+		return ""
+	}
+	dir, err := filepath.Abs(a.Dir)
+	if err != nil {
+		return ""
+	}
+	return filepath.Dir(filepath.Dir(filepath.Dir(dir)))
+}

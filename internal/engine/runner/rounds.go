@@ -1,0 +1,160 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+)
+
+// Round is a set of runs that may run at the same time.
+type Round struct {
+	// Keys name runs of the batch. A key with a later try replaces the earlier one.
+	Keys []results.Key
+	Jobs int
+	// Admit, if set, is called before each run starts, one call at a time. It may wait.
+	Admit func(context.Context)
+	// Played may be nil. If it is set, the runs do not disturb each other: each run waits until the other starting runs
+	// are ready. When the last run has ended, the round calls Played, and then judges the runs.
+	Played func()
+}
+
+// RunRounds is like Run for a caller whose later runs depend on earlier results. It runs the canary, and
+// then each round that next returns, until one is empty. next gets all tries so far. These runs keep the
+// times of their scenarios on a busy machine, and only next repeats them.
+func (b Batch) RunRounds(ctx context.Context, next func([]*results.Assessment) Round) (string, []*results.Assessment, error) {
+	plan := b.plan()
+	if len(plan) == 0 {
+		return "", nil, ErrNothing
+	}
+	dir, err := b.dir()
+	if err != nil {
+		return "", nil, err
+	}
+	ctx, b.stop = context.WithCancelCause(ctx)
+	defer b.stop(nil)
+	var done []*results.Assessment
+	planned := 0
+	if plan[0].canary {
+		done, planned = b.canaryTries(ctx, dir, plan[0]), 1
+	}
+	for announced := 0; ctx.Err() == nil; {
+		round := next(done)
+		if len(round.Keys) == 0 {
+			break
+		}
+		runs := runsOf(plan, round.Keys)
+		announced += len(runs)
+		b.Progress.Planned(announced)
+		for _, p := range runs {
+			if p.key.Try == 0 {
+				planned++
+			}
+		}
+		for _, a := range b.round(ctx, dir, runs, round) {
+			err = errors.Join(err, replaceEarlier(done, a.Key))
+			done = append(done, a)
+		}
+	}
+	dir, done, unfinished := b.finish(ctx, dir, done, planned)
+	return dir, done, errors.Join(unfinished, err)
+}
+
+// RunRound does the runs of one round in b.Dir, each once, and saves no summary. It leaves out the runs that ctx
+// has interrupted.
+func (b Batch) RunRound(ctx context.Context, r Round) ([]*results.Assessment, error) {
+	ctx, b.stop = context.WithCancelCause(ctx)
+	defer b.stop(nil)
+	b.Progress = NoProgress{}
+	done := b.round(ctx, b.Dir, runsOf(b.plan(), r.Keys), r)
+	return done, context.Cause(ctx)
+}
+
+// canaryTries runs the canary as Run does.
+func (b Batch) canaryTries(ctx context.Context, dir string, p plannedRun) []*results.Assessment {
+	if b.WorldName != scenario.Simulation {
+		measuring, stop := context.WithCancel(ctx)
+		defer stop()
+		b.gauge = measure(measuring)
+	}
+	b.exclusive, b.Progress = new(sync.RWMutex), NoProgress{}
+	return slices.DeleteFunc(b.tries(ctx, dir, p), func(a *results.Assessment) bool { return a == nil })
+}
+
+// runsOf returns the runs with these keys. It leaves out those that the plan lacks.
+func runsOf(plan []plannedRun, keys []results.Key) []plannedRun {
+	var runs []plannedRun
+	for _, k := range keys {
+		if i := slices.IndexFunc(plan, func(p plannedRun) bool { return p.key == k.First() }); i >= 0 {
+			p := plan[i]
+			p.key, p.stretch, p.inRound = k, 1, true
+			runs = append(runs, p)
+		}
+	}
+	return runs
+}
+
+// round returns the tries that ended before ctx did.
+func (b Batch) round(ctx context.Context, dir string, runs []plannedRun, r Round) []*results.Assessment {
+	out := make([]*results.Assessment, len(runs))
+	slots := make(chan struct{}, max(1, r.Jobs))
+	var playing, judging sync.WaitGroup
+	played := make(chan struct{})
+	if r.Played != nil {
+		b.up, b.ready = new(lineup), new(lineup)
+	}
+	for i, p := range runs {
+		slots <- struct{}{}
+		if r.Admit != nil {
+			r.Admit(ctx)
+		}
+		if ctx.Err() != nil {
+			break
+		}
+		b.Progress.Started(p.key.First())
+		playing.Add(1)
+		judging.Go(func() {
+			start := time.Now()
+			judge := b.play(ctx, dir, p)
+			playing.Done()
+			if r.Played != nil {
+				<-slots
+				<-played
+			} else {
+				defer func() { <-slots }()
+			}
+			if out[i] = judge(); out[i] == nil {
+				b.Progress.Dropped(p.key.First())
+				return
+			}
+			b.Progress.Finished(out[i], time.Since(start))
+		})
+	}
+	playing.Wait()
+	if r.Played != nil {
+		r.Played()
+	}
+	close(played)
+	judging.Wait()
+	return slices.DeleteFunc(out, func(a *results.Assessment) bool { return a == nil })
+}
+
+// replaceEarlier marks the tries that the try k replaces.
+func replaceEarlier(done []*results.Assessment, k results.Key) (err error) {
+	for _, a := range results.NotReplaced(done) {
+		if a.First() != k.First() {
+			continue
+		}
+		var m results.Manifest
+		if a.Dir == "" { // the try failed before it had a directory
+			a.Replace()
+		} else if err = results.Load(a.Dir, results.ManifestFile, &m); err == nil {
+			err = replace(a, &m)
+		}
+	}
+	return err
+}

@@ -1,0 +1,64 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/prose"
+)
+
+// Terminal writes the differences for a terminal.
+func (x *Comparison) Terminal(w io.Writer) error { return x.answer().Terminal(w, document.Screen, 0) }
+
+// Markdown writes the differences for a pull-request comment.
+func (x *Comparison) Markdown(w io.Writer) error { return x.answer().Markdown(w, document.Comment) }
+
+// HTML writes the differences as a page.
+func (x *Comparison) HTML(w io.Writer) error { return x.answer().HTML(w) }
+
+// answer has all that compare says.
+func (x *Comparison) answer() document.Document {
+	d := document.Document{Title: "Lock chaos: a comparison of two " + x.Sides(), Blocks: x.blocks("")}
+	for _, p := range x.Parts {
+		d.Blocks = append(d.Blocks, p.blocks("In "+prose.Titled(p.Title)+": ")...)
+	}
+	return d
+}
+
+func (x *Comparison) blocks(lead string) []document.Block {
+	headline := document.Paragraph{Text: lead + x.Headline(), Style: document.Key}
+	if len(x.Failures) > 0 {
+		headline.Tone = document.Bad
+	}
+	const method = "Rates count only conclusive trials, with the 95 % interval of Clopper and Pearson. The test is Fisher's, with Holm's correction for all compared cells."
+	same := document.Details{From: document.Page, Summary: fmt.Sprint("The same in both: ", len(x.Same)), IsFolded: true, Blocks: []document.Block{cellsTable(x.Same)}}
+	all := []document.Block{
+		headline,
+		document.List{Items: document.Items(sides[0]+": "+x.A, sides[1]+": "+x.B)},
+		document.List{Title: "In detail:", Items: document.Items(x.CauseLines()...)},
+	}
+	all = append(all, document.Paragraphs(document.Aside, strings.Split(x.Notes(), "\n")...)...) // a long table may be cut off
+	all = append(all, cellsTable(x.Changed), same)
+	if x.HasCells() {
+		all = append(all, document.Details{From: document.Page, Blocks: document.Paragraphs(document.Aside, method)})
+	}
+	return all
+}
+
+func cellsTable(changes []*Change) document.Table {
+	var rows []document.Row
+	for _, c := range changes {
+		note := document.Cell{Text: c.Note()}
+		if c.New() {
+			note.Tone = document.Bad
+		}
+		rows = append(rows, document.Row{
+			Label: fmt.Sprintf("%s × %s, %s", c.System, c.Guard, c.Column),
+			Cells: []document.Cell{{Text: c.A.Story()}, {Text: c.B.Story()}, note},
+		})
+	}
+	columns := []document.Column{{Name: sides[0]}, {Name: sides[1]}, {Name: "change"}}
+	return document.Table{Corner: "lock × guard, fault", Columns: columns, Groups: [][]document.Row{rows}, HasProse: true}
+}

@@ -1,0 +1,376 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/stats"
+	"lockchaos/internal/text/plural"
+	"lockchaos/workloads"
+	"lockchaos/workloads/workload"
+)
+
+// Digest holds the data for all report formats. It is computed once from the saved verdicts, and
+// judges nothing.
+type Digest struct {
+	Headline string
+	// Missing describes planned shards or runs that do not exist. It is "" if there are none.
+	Missing   string
+	Questions []*Question
+	Columns   []string
+	Rows      []Row
+	Runs      []*RunSummary
+	// Result is the result that the runs belong to, or nil. See PartOf.
+	Result *results.Result
+}
+
+// PartOf notes the result that the runs belong to. The runs of a call that was killed do not show that others
+// are missing.
+func (d *Digest) PartOf(r *results.Result) {
+	d.Result = r
+	if !r.Complete && d.Missing == "" {
+		d.Missing = r.Gap
+		d.Headline += "; " + d.Missing
+	}
+}
+
+// Question is one scenario, with its result for each guard.
+type Question struct {
+	Scenario string
+	System   string  // also names the world if the runs are from several worlds
+	About    string  // the scenario in words; "" if unknown
+	Cells    []*Cell // excluding the control runs
+	Control  string  // the outcome without faults; "" if there was no control run
+
+	lock string // the lock system, without the world
+}
+
+// Row is one row of the matrix. A cell is nil if it has no run.
+type Row struct {
+	System, Guard string
+	Cells         []*Cell
+}
+
+// Cell gathers the trials of one scenario with one guard.
+type Cell struct {
+	ID     string // unique in the digest, safe in a link
+	System string
+	Guard  string
+	Column string
+	// Mark is safe, violated, inconclusive or error. Text is the text in the matrix.
+	Mark       string
+	Text       string
+	Unexpected bool
+	// Rate is the share of violated trials among the trials with a clear result. Unclear counts the
+	// other trials. Disturbed counts the tries that the machine disturbed. Anyway counts the disturbed
+	// tries that are violated. Disturbed tries are not part of Rate.
+	Rate      stats.Rate
+	Unclear   int
+	Disturbed int
+	Anyway    int
+	Answer    string // the outcome in words, and the component to blame
+	Often     string // the rate in words
+	Runs      []*RunSummary
+	// Shown is the most important run. Reports show its details.
+	Shown *RunSummary
+
+	found []string // kinds of findings of a sweep, which has no saved runs
+}
+
+// RunSummary is a saved run, with the texts that a report shows about it.
+type RunSummary struct {
+	*results.Saved
+	Mark  string
+	Blame string // "" if no finding decides the outcome
+	// Kinds lists the findings that decide the outcome. If the main finding did no damage
+	// (Finding.Contained), it lists all findings without damage instead. If no finding decides the
+	// outcome, it names the main finding.
+	Kinds string
+	// Story describes the main finding. It is "" if there is none.
+	Story string
+	// Rest holds all findings except the main one.
+	Rest []checker.Finding
+	Took time.Duration // 0 if unknown
+
+	held bool // the main finding did no damage, see Finding.Contained
+}
+
+// sortRuns keeps the order of the scenarios, and sorts the runs of each scenario.
+func sortRuns(runs []*results.Saved) []*results.Saved {
+	guards, place := workloads.Forms(), map[string]int{}
+	for _, s := range runs {
+		if _, ok := place[s.Scenario]; !ok {
+			place[s.Scenario] = len(place)
+		}
+		if m := s.Manifest; m != nil && m.Search != nil && m.Search.Cause != nil {
+			place[s.Scenario] = m.Search.Cause.Place - len(runs) // the worst cause comes first
+		}
+	}
+	rank := func(s *results.Saved) int {
+		i := slices.Index(guards, s.Guard)
+		if i < 0 {
+			i = len(guards)
+		}
+		if s.Control {
+			i += 2 * len(guards)
+		}
+		return i
+	}
+	runs = slices.Clone(runs)
+	slices.SortStableFunc(runs, func(a, b *results.Saved) int {
+		return cmp.Or(place[a.Scenario]-place[b.Scenario], rank(a)-rank(b), a.Trial-b.Trial, a.Try-b.Try)
+	})
+	return runs
+}
+
+// NewDigest makes a digest of runs. It keeps the order of their scenarios.
+func NewDigest(runs []*results.Saved) *Digest {
+	d := &Digest{}
+	runs = sortRuns(runs)
+	summaries := map[*results.Assessment]*RunSummary{}
+	var as []*results.Assessment
+	for _, s := range runs {
+		t := NewRunSummary(s)
+		summaries[s.Assessment], as, d.Runs = t, append(as, s.Assessment), append(d.Runs, t)
+	}
+	var b strings.Builder
+	summary(&b, as, "")
+	d.Headline = strings.TrimSuffix(strings.TrimSpace(b.String()), ".")
+	if d.Missing = missing(as); d.Missing != "" {
+		d.Headline += "; " + d.Missing
+	}
+	if s := d.Search(); s != nil {
+		d.Headline = strings.TrimSuffix(s.Answer, ".")
+	}
+	d.Headline = cmp.Or(d.incident(), d.Headline)
+	m := newMatrix(as)
+	d.Columns = m.columns
+	for _, r := range m.rows {
+		row := Row{System: r.system, Guard: r.guard}
+		for _, c := range m.columns {
+			var cell *Cell
+			if x := m.cells[r][c]; x != nil {
+				cell = newCell(x, r, c, summaries)
+				cell.ID = fmt.Sprintf("c%d-%d", len(d.Rows)+1, len(row.Cells)+1)
+			}
+			row.Cells = append(row.Cells, cell)
+		}
+		d.Rows = append(d.Rows, row)
+	}
+	d.groupQuestions()
+	return d
+}
+
+func newCell(x *cell, r row, column string, told map[*results.Assessment]*RunSummary) *Cell {
+	c := &Cell{System: r.system, Guard: r.guard, Column: column, Text: x.text()}
+	violated, safe := 0, 0
+	for _, a := range x.runs {
+		t := told[a]
+		c.Runs = append(c.Runs, t)
+		c.Unexpected = c.Unexpected || !a.AsExpected
+		if a.Disturbed() {
+			c.Disturbed++
+			if t.Mark == string(checker.Violated) {
+				c.Anyway++
+			}
+		}
+		switch {
+		case a.Replaced:
+		case a.Disturbed():
+			c.Unclear++
+		case t.Mark == string(checker.Violated):
+			violated++
+		case t.Mark == string(checker.Safe):
+			safe++
+		default:
+			c.Unclear++
+		}
+	}
+	c.Rate = stats.NewRate(violated, violated+safe)
+	c.Shown = slices.MinFunc(c.Runs, func(a, b *RunSummary) int { return a.urgency() - b.urgency() })
+	c.Mark = c.Shown.Mark
+	c.Answer, c.Often = c.answer(), c.rateWords()
+	return c
+}
+
+// urgency returns the sort key of a run. The most important run has the lowest one.
+func (t *RunSummary) urgency() int {
+	switch {
+	case t.Mark == string(checker.Violated):
+		return 0
+	case t.Replaced:
+		return 6
+	case t.Mark == "error":
+		return 1
+	case t.Mark == string(checker.Inconclusive):
+		return 2
+	case !t.AsExpected:
+		return 3
+	case t.Story != "":
+		return 4
+	}
+	return 5
+}
+
+// answer returns the outcome and the component to blame.
+func (c *Cell) answer() string {
+	if c.Shown.Blame == "" {
+		return c.Shown.Outcome()
+	}
+	return c.Shown.Outcome() + ", blame: " + c.Shown.Blame
+}
+
+// rateWords returns the rate of violations in words.
+func (c *Cell) rateWords() string {
+	if c.Rate.Of == 0 {
+		return "every trial is inconclusive" + c.notCounted()
+	}
+	return "broken in " + c.Rate.String() + c.notCounted()
+}
+
+// notCounted describes the trials and tries that are not part of the rate.
+func (c *Cell) notCounted() string {
+	s := ""
+	if c.Unclear > 0 && c.Rate.Of > 0 {
+		s = fmt.Sprintf("; %d more inconclusive", c.Unclear)
+	}
+	if c.Disturbed > 0 {
+		s += fmt.Sprintf("; the machine disturbed %s", plural.Either(c.Disturbed, "try", "tries"))
+	}
+	if c.Anyway > 0 {
+		s += fmt.Sprintf(", %d of them broken", c.Anyway)
+	}
+	return s
+}
+
+// NewRunSummary returns a run with its texts.
+func NewRunSummary(s *results.Saved) *RunSummary {
+	t := &RunSummary{Saved: s, Mark: "error"}
+	if m := s.Manifest; m != nil && m.Ended != nil {
+		t.Took = m.Ended.Sub(m.Started)
+	}
+	v := s.Verdict
+	if v == nil {
+		return t
+	}
+	if s.Error == "" {
+		t.Mark = string(v.Outcome)
+	}
+	if k := kinds(v); k != "" {
+		t.Kinds = k
+		t.Blame = strings.TrimPrefix(blameText(v), "blame: ")
+	}
+	i := v.MainFinding()
+	if i >= 0 {
+		t.Story, t.held = v.Words(i), v.Findings[i].Contained
+		switch {
+		case t.held:
+			t.Kinds = tally(v, func(f checker.Finding) bool { return f.Contained })
+		case t.Kinds == "":
+			t.Kinds = v.Findings[i].Kind()
+		}
+	}
+	for j, f := range v.Findings {
+		if j != i {
+			t.Rest = append(t.Rest, f)
+		}
+	}
+	return t
+}
+
+// LockBug describes the first unexpected finding that blames the user's lock (--lock). It returns ""
+// if there is none, or if Story already begins with that finding.
+func (t *RunSummary) LockBug() string { return lockBug(t.Assessment) }
+
+// Trouble names the problem of a run without damage: extra or missing work, or a lock that nobody
+// can get any more. It returns "" if there is no problem, or if there was damage.
+func (t *RunSummary) Trouble() string {
+	if t.Verdict == nil || t.Mark != string(checker.Safe) {
+		return ""
+	}
+	i := t.Verdict.MainFinding()
+	if i < 0 {
+		return ""
+	}
+	switch id := t.Verdict.Findings[i].ID; {
+	case t.wedged():
+		return "nobody can get the lock any more"
+	case checker.Cost(id), checker.Damage(id):
+		return id
+	}
+	return ""
+}
+
+// wedged reports whether the lock became free but nobody could get it any more. The data is safe
+// then, but the lock is broken.
+func (t *RunSummary) wedged() bool {
+	return t.Mark == string(checker.Safe) && wedged(t.Assessment) != ""
+}
+
+// troubled counts the runs of a cell for which Trouble is not "".
+func (c *Cell) troubled() int {
+	n := 0
+	for _, t := range c.Runs {
+		if t.Trouble() != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// broken replaces "violated" in texts for readers. Scenarios and saved results use "violated".
+const broken = "broken"
+
+// Outcome returns the result of the run in words.
+func (t *RunSummary) Outcome() string {
+	switch trouble := t.Trouble(); {
+	case t.Mark == string(checker.Violated):
+		return broken
+	case t.wedged():
+		return broken + ": " + trouble
+	case trouble != "":
+		return "no damage, but " + trouble
+	}
+	return t.Mark
+}
+
+// Tone returns the CSS class of the run in a page, which sets its colour.
+func (t *RunSummary) Tone() string {
+	if t.wedged() {
+		return string(checker.Violated)
+	}
+	if t.Trouble() != "" {
+		return costly
+	}
+	return t.Mark
+}
+
+// costly is the CSS class of a result with extra or missing work, but without damage.
+const costly = "costly"
+
+const heldByGuard = "The lock failed, but the guard at the resource prevented damage"
+
+// Held returns an introduction to Story for a run that is safe although its lock failed.
+func (t *RunSummary) Held() string {
+	switch {
+	case t.Mark != string(checker.Safe) || !t.held:
+		return ""
+	case t.Guard == workload.None:
+		return "The lock failed, which costs extra work but does no damage: "
+	}
+	return heldByGuard + ": "
+}
+
+// Assessments returns the assessments of all runs.
+func (d *Digest) Assessments() []*results.Assessment {
+	as := make([]*results.Assessment, len(d.Runs))
+	for i, t := range d.Runs {
+		as[i] = t.Assessment
+	}
+	return as
+}

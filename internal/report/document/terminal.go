@@ -1,0 +1,158 @@
+package document
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/term"
+
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lazy"
+)
+
+// screen collects the text for a terminal.
+type screen struct {
+	strings.Builder
+	width     int
+	hasColour bool
+	last      Block
+}
+
+// Terminal writes the document in lines of some width. With a width of 0, it wraps nothing.
+func (d Document) Terminal(w io.Writer, depth Depth, width int) error {
+	s := &screen{width: width}
+	if width == 0 {
+		s.width = math.MaxInt32
+	}
+	if to := colourful(w); to != nil {
+		w, s.hasColour = to, true
+	}
+	s.blocks(shown(d.Blocks, depth))
+	_, err := io.WriteString(w, s.String())
+	return err
+}
+
+// colourful returns the terminal behind w, or nil if there is none or its user wants no colour.
+func colourful(w io.Writer) *os.File {
+	if s, ok := w.(*clean.Screen); ok { // it would remove the colours
+		w = s.To
+	}
+	f, isFile := w.(*os.File)
+	if !isFile || !term.IsTerminal(int(f.Fd())) || os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb" {
+		return nil
+	}
+	return f
+}
+
+var colours = map[Tone]string{Good: "32", Costly: "33", Bad: "1;31", Unclear: "35"}
+
+func (s *screen) painted(text string, tone Tone) string {
+	if !s.hasColour || tone == "" || text == "" {
+		return text
+	}
+	return "\x1b[" + colours[tone] + "m" + text + "\x1b[0m"
+}
+
+func (s *screen) blocks(all []Block) {
+	for _, b := range all {
+		if s.last != nil && !belongTogether(s.last, b) {
+			s.WriteByte('\n')
+		}
+		s.last = b
+		switch b := b.(type) {
+		case Paragraph:
+			if b.Private != "" {
+				b.Text += ": " + b.Private
+			}
+			s.prose("", b.Text, b.HasCode, b.Tone)
+		case List:
+			s.list(b)
+		case Code:
+			s.code(b)
+		case Table:
+			s.table(b)
+		case Details:
+			s.prose("", b.Summary, false, "")
+			s.blocks(b.Blocks)
+		}
+	}
+}
+
+// belongTogether reports whether two blocks need no empty line between them.
+func belongTogether(first, second Block) bool {
+	isSmall := func(b Block) bool {
+		switch b := b.(type) {
+		case Paragraph:
+			return b.Style == Aside
+		case List:
+			return b.Style == Aside
+		case Code:
+			return b.Label != ""
+		}
+		return false
+	}
+	_, isDetails := first.(Details)
+	code, isCode := second.(Code)
+	_, isTable := first.(Table)
+	_, isProse := second.(Paragraph)
+	before, _ := first.(Paragraph)
+	isLegend, followsDecision := isTable && isProse, before.Style == Key && isCode
+	return isDetails || isCode && code.Label == "" || (isSmall(first) || isLegend || followsDecision) && isSmall(second)
+}
+
+func length(text string) int { return utf8.RuneCountInString(text) }
+
+// unit matches a number with its unit.
+var unit = lazy.Compile(`(\d) (m?s\b|min\b|%)`)
+
+// prose wraps a text behind a head. It breaks no line within code, or before a unit.
+func (s *screen) prose(head, text string, hasCode bool, tone Tone) {
+	const glue = "\x00" // a plain text has none
+	glued := spans(text, hasCode, plain, func(code string) string { return "`" + strings.ReplaceAll(code, " ", glue) + "`" })
+	for _, line := range wrapped(unit.ReplaceAllString(glued, "$1"+glue+"$2"), s.width-length(head)) {
+		s.WriteString(head + s.painted(strings.ReplaceAll(line, glue, " "), tone) + "\n")
+		head = strings.Repeat(" ", length(head))
+	}
+}
+
+// wrapped breaks a text into lines of at most some columns. A longer word stays whole.
+func wrapped(text string, columns int) (lines []string) {
+	for word := range strings.FieldsSeq(text) {
+		if last := len(lines) - 1; last >= 0 && length(lines[last]+" "+word) <= columns {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return lines
+}
+
+func (s *screen) list(l List) {
+	s.prose("", l.Title, false, "")
+	for i, item := range l.Items {
+		head := l.marker(i)
+		s.prose(head, item.Text, l.HasCode, "")
+		for _, part := range item.Parts {
+			s.prose(strings.Repeat(" ", len(head))+"- ", part, l.HasCode, "")
+		}
+	}
+}
+
+func (l List) marker(item int) string {
+	if l.IsNumbered {
+		return fmt.Sprintf("%d. ", item+1)
+	}
+	return "- "
+}
+
+func (s *screen) code(c Code) {
+	head := "    "
+	if c.Label != "" {
+		head = plain(c.Label) + ": "
+	}
+	s.WriteString(head + plain(c.Text) + "\n")
+}

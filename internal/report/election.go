@@ -1,0 +1,36 @@
+package report
+
+import (
+	"lockchaos/checker/election"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/clean"
+)
+
+// ElectionLines gives the two times of the search of an election, and what follows from them.
+func (d *Digest) ElectionLines() []string { return electionLines(d.Search()) }
+
+func electionLines(s *results.Search) []string {
+	if s.Election == nil {
+		return nil
+	}
+	colon := ": "
+	if s.Election.Partial {
+		colon = " so far: "
+	}
+	return []string{
+		"Longest time with two leaders" + colon + longestWords(s.Election.TwoLeaders),
+		"Longest time with no leader" + colon + longestWords(s.Election.NoLeader),
+		"A paused leader can act after its successor, so effects need an epoch that their store checks.",
+	}
+}
+
+func longestWords(l results.Longest) string {
+	fault := ", when " + clean.Line(l.Fault, maxWords) + "."
+	switch {
+	case l.Lasted == 0:
+		return "none seen."
+	case l.Endless:
+		return "no end within " + election.Seconds(l.Lasted) + fault
+	}
+	return election.Seconds(l.Lasted) + fault
+}

@@ -1,0 +1,105 @@
+package report
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/internal/engine/results"
+)
+
+// night returns a hammer in which a split has broken the last lock so often.
+func night(broken, tries int, locks ...string) *results.Result {
+	r := &results.Result{Kind: results.KindHammer, Complete: true, Locks: locks}
+	for _, l := range locks {
+		r.Checks = append(r.Checks, results.Check{Name: l + ", guard none", Status: results.Passed})
+		r.Rates = append(r.Rates, results.Rate{Name: l + ": partition", Faults: tries})
+	}
+	r.Rates[len(locks)-1].Broken = broken
+	return r
+}
+
+func withOutages(length time.Duration, disturbed bool) *results.Result {
+	r := night(0, 6, "single")
+	r.Outages = []results.Outages{{Name: "single: crash", Lengths: []time.Duration{length, length, length}, Disturbed: disturbed}}
+	return r
+}
+
+func TestTwoHammers(t *testing.T) {
+	for name, c := range map[string]struct {
+		a, b *results.Result
+		code int
+		says string
+	}{
+		"never, then always":    {night(0, 6, "single"), night(6, 6, "single"), 1, "6 of 6 faults gave the lock to two workers, against 0 of 6"},
+		"three tries suffice":   {night(0, 3, "single"), night(3, 3, "single"), 1, "NEWLY BROKEN"},
+		"two tries do not":      {night(0, 2, "single"), night(2, 2, "single"), 0, "changed: single: partition"},
+		"never, then sometimes": {night(0, 6, "single"), night(2, 6, "single"), 0, "changed: single: partition"},
+		"always, then never":    {night(6, 6, "single"), night(0, 6, "single"), 0, "changed: single: partition"},
+		"a lock is replaced":    {night(0, 6, "sentinel", "sentinel:wait=1"), night(6, 6, "sentinel", "sentinel:wait=0"), 1, "replaced: sentinel:wait=1 by sentinel:wait=0"},
+		"a lock is added":       {night(0, 6, "single"), night(6, 6, "single", "redlock"), 0, "Not compared, because only one result has it: redlock."},
+		"a longer outage":       {withOutages(time.Second, false), withOutages(3*time.Second, false), 1, "too large a rise"},
+		"a busy machine":        {withOutages(time.Second, false), withOutages(3*time.Second, true), 0, "The machine was busy"},
+		"a shorter outage":      {withOutages(3*time.Second, false), withOutages(time.Second, false), 0, "changed: single: crash, outage"},
+	} {
+		x := CompareChecks(c.a, c.b)
+		var said strings.Builder
+		if err := x.Terminal(&said); err != nil || x.ExitCode() != c.code || !strings.Contains(said.String(), c.says) {
+			t.Errorf("%s: exit code %d, expected %d and %q (%v):\n%s", name, x.ExitCode(), c.code, c.says, err, &said)
+		}
+	}
+}
+
+func TestChanceMakesNoRandomNightWorse(t *testing.T) {
+	night := func(broken, runs int) *results.Result {
+		rate := results.Rate{Name: "single: lost-lock", Broken: broken, Faults: runs, OfRounds: "had two holders", File: "single-lost-lock.zip"}
+		return &results.Result{Complete: true, Dir: "night", Rates: []results.Rate{rate}, Checks: []results.Check{{Name: "single", Status: results.Passed}}}
+	}
+	for _, c := range []struct {
+		before, after *results.Result
+		code          int
+		says          string
+	}{
+		{night(0, 120), night(2, 120), 0, "seen this time: single: lost-lock: 2 of 120 runs had two holders, against 0 of 120 before. Chance can explain that. Its file: night/single-lost-lock.zip"},
+		{night(0, 3), night(3, 3), 0, "seen this time"},
+		{night(4, 120), night(9, 120), 0, "Nothing is newly broken"},
+		{night(4, 120), night(40, 120), 1, "more often"},
+	} {
+		x := CompareChecks(c.before, c.after)
+		if text := x.Headline() + strings.Join(x.CauseLines(), "\n"); x.ExitCode() != c.code || !strings.Contains(text, c.says) {
+			t.Errorf("exit code %d, expected %d and %q:\n%s", x.ExitCode(), c.code, c.says, text)
+		}
+	}
+}
+
+func TestABusyNightIsChangedButNotWorse(t *testing.T) {
+	night := func(work string, status results.Status) *results.Result {
+		return &results.Result{
+			Complete: true, Cells: []results.Check{{Name: "single: crash, work", Words: work}},
+			Checks: []results.Check{{Name: "single: work during crash", Status: status, Disturbed: status == results.Known}},
+		}
+	}
+	x := CompareChecks(night("back", results.Passed), night("down", results.Known))
+	text := strings.Join(x.CauseLines(), "\n")
+	if x.ExitCode() != 0 || !strings.Contains(text, "changed: single: crash, work: down, against back before") || !strings.Contains(text, "was busy") {
+		t.Errorf("exit code %d:\n%s", x.ExitCode(), text)
+	}
+}
+
+func TestLargestChangesComeFirstAndNoiseNever(t *testing.T) {
+	night := func(every string, counts ...int) *results.Result {
+		r := &results.Result{Complete: true, Cells: []results.Check{{Name: "--every", Words: every}}}
+		for i, name := range []string{"fell by chance", "rose by chance", "rose", "fell", "rose far"} {
+			r.Rates = append(r.Rates, results.Rate{Name: name, Broken: counts[i], Faults: 32, OfRounds: "broke"})
+		}
+		r.Rates = append(r.Rates, results.Rate{Name: "staged", Broken: counts[5], Faults: 6})
+		return r
+	}
+	var got []string
+	for _, line := range CompareChecks(night("15s", 1, 0, 2, 20, 0, 2), night("1s", 0, 1, 13, 3, 15, 3)).CauseLines() {
+		got = append(got, strings.Split(line, ": ")[1])
+	}
+	if names := strings.Join(got, ", "); names != "--every, rose far, fell, rose" {
+		t.Error(names)
+	}
+}

@@ -1,0 +1,100 @@
+package report
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"unicode/utf16"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/stats"
+)
+
+// The name and version of the JSON format of a report. docs/report.schema.json describes it.
+const (
+	JSONFormat  = "lockchaos-report"
+	JSONVersion = 1
+)
+
+type jsonReport struct {
+	Format   string     `json:"format"`
+	Version  int        `json:"version"`
+	Headline string     `json:"headline"`
+	Cells    []jsonCell `json:"cells"`
+	Runs     []jsonRun  `json:"runs"`
+
+	Result *results.Result `json:"result,omitempty"`
+}
+
+type jsonCell struct {
+	System  string `json:"system"`
+	Guard   string `json:"guard"`
+	Column  string `json:"column"`
+	Outcome string `json:"outcome"`
+	Answer  string `json:"answer"`
+	// Violated is the share of violated trials among the trials with a clear result.
+	Violated stats.Rate `json:"violated"`
+	Unclear  int        `json:"unclear"`
+	// Disturbed counts the tries that the machine disturbed. Anyway counts the disturbed tries that are
+	// violated. Disturbed tries are not part of Violated.
+	Disturbed  int  `json:"disturbed"`
+	Anyway     int  `json:"violated_anyway"`
+	AsExpected bool `json:"as_expected"`
+}
+
+type jsonRun struct {
+	*results.Assessment
+	Manifest *results.Manifest `json:"manifest"`
+}
+
+// JSON writes the report as JSON: the saved verdicts, the manifests, and the rate of
+// violations of each cell.
+func JSON(w io.Writer, d *Digest) error {
+	r := newJSONReport(d.Headline)
+	r.add(d)
+	r.Result = d.Result
+	return writeJSON(w, r)
+}
+
+func newJSONReport(headline string) *jsonReport {
+	return &jsonReport{Format: JSONFormat, Version: JSONVersion, Headline: headline, Cells: []jsonCell{}, Runs: []jsonRun{}}
+}
+
+func (r *jsonReport) add(d *Digest) {
+	for _, row := range d.Rows {
+		for _, c := range row.Cells {
+			if c != nil {
+				r.Cells = append(r.Cells, jsonCell{c.System, c.Guard, c.Column, c.Mark, c.Answer, c.Rate, c.Unclear, c.Disturbed, c.Anyway, !c.Unexpected})
+			}
+		}
+	}
+	for _, t := range d.Runs {
+		r.Runs = append(r.Runs, jsonRun{t.Assessment, t.Manifest})
+	}
+}
+
+func writeJSON(w io.Writer, v any) error {
+	b, err := json.MarshalIndent(v, "", "  ")
+	if err != nil {
+		return err
+	}
+	_, err = w.Write(append(ascii(b), '\n'))
+	return err
+}
+
+// ascii escapes all non-ASCII characters in JSON, because some of them could control a terminal.
+func ascii(b []byte) []byte {
+	out := make([]byte, 0, len(b))
+	for _, r := range string(b) {
+		switch {
+		case r < 0x7f:
+			out = append(out, byte(r))
+		case r > 0xffff:
+			hi, lo := utf16.EncodeRune(r)
+			out = fmt.Appendf(out, "\\u%04x\\u%04x", hi, lo)
+		default:
+			out = fmt.Appendf(out, "\\u%04x", r)
+		}
+	}
+	return out
+}

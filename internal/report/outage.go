@@ -1,0 +1,41 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+
+	"lockchaos/checker"
+	"lockchaos/internal/text/clean"
+)
+
+// outage returns the long outage of a run, or nil. A wedge has its own story.
+func (t *RunSummary) outage() *checker.Outage {
+	v := t.Verdict
+	if v == nil || t.Replaced || slices.ContainsFunc(v.Findings, func(f checker.Finding) bool { return f.ID == checker.Wedge }) {
+		return nil
+	}
+	return v.Outage
+}
+
+// outageSentence returns the end of what happened in a run, or "".
+func (t *RunSummary) outageSentence() string {
+	if o := t.outage(); o != nil {
+		return ". Longest outage: " + o.Words
+	}
+	return ""
+}
+
+// longestOutage names the longest outage of all runs, if it is long. The outages of the catalogue are no news.
+func (d *Digest) longestOutage(width int) string {
+	var longest *RunSummary
+	for _, t := range d.Runs {
+		if o := t.outage(); o != nil && (longest == nil || o.Length > longest.outage().Length) {
+			longest = t
+		}
+	}
+	if longest == nil || d.selfTest() {
+		return ""
+	}
+	words := fmt.Sprintf("Longest outage, in %s: %s.", longest.Scenario, longest.outage().Words)
+	return hanging(width, "", 2, clean.Line(words, maxWords)) + "\n"
+}

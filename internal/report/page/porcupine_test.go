@@ -1,0 +1,39 @@
+package page
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report"
+)
+
+func TestABrokenRunOffersPorcupinesPicture(t *testing.T) {
+	m := manifest("none")
+	m.Expect.Outcome, m.Expect.Findings = "violated", nil
+	dir := saved(t, overrun(6, "none"), m).Dir
+	if err := os.Remove(filepath.Join(dir, "porcupine-resource.html")); err != nil {
+		t.Fatal(err)
+	}
+	if a, err := results.Judge(dir); err != nil || !a.AsExpected {
+		t.Fatalf("%+v, %v", a, err)
+	}
+	run, err := results.OpenRun(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var page strings.Builder
+	if err := Write(&page, report.NewDigest([]*results.Saved{run}), dir); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		"Porcupine found that two workers thought that they had the lock at once, and that the writes are not linearizable",
+		`<a href="./porcupine-resource.html">Porcupine's picture</a>`,
+	} {
+		if !strings.Contains(page.String(), want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}

@@ -1,0 +1,184 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker"
+	"lockchaos/checker/oracle"
+	"lockchaos/checker/timeline"
+	"lockchaos/internal/history"
+	"lockchaos/internal/report"
+	"lockchaos/internal/report/drawing"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/targets"
+	"lockchaos/workloads/workload"
+)
+
+// facts returns the parts of the manifest that help a reader.
+func facts(t *report.RunSummary) []fact {
+	m := t.Manifest
+	if m == nil {
+		return nil
+	}
+	about, ttl, discipline := t.Options()
+	all := []fact{
+		{"run", m.Run}, {"scenario", about}, {"world", t.World}, {"lock system", cmp.Or(t.Library(), t.System)}, {"lease", ttl}, {"holders", discipline},
+		{"adapter", strings.Join(m.Adapter, ", ")}, {"guard", t.Guard}, {"seed", fmt.Sprint(m.Seed)}, {"started", m.Started.UTC().Format(time.RFC3339)},
+	}
+	if t.Took > 0 {
+		all = append(all, fact{"took", duration.Seconds(t.Took)})
+	}
+	if m.Stretch > 1 {
+		all = append(all, fact{"times", fmt.Sprintf("%d times as long as the scenario says, because the machine was busy", m.Stretch)})
+	}
+	if m.Replaced {
+		all = append(all, fact{"repeated", "as " + m.Next().Path()})
+	}
+	var set []string
+	for _, name := range slices.Sorted(maps.Keys(m.LockOptions)) {
+		set = append(set, fmt.Sprintf("%s: %v", name, m.LockOptions[name]))
+	}
+	all = append(all, fact{"lock options", strings.Join(set, ", ")})
+	redis := "redis"
+	for _, title := range m.Machine.Services {
+		all, redis = append(all, fact{"lock server", title}), "redis, as the resource"
+	}
+	all = append(all, fact{redis, m.Machine.Redis})
+	var modules []string
+	for _, name := range slices.Sorted(maps.Keys(m.Machine.Modules)) {
+		modules = append(modules, name+" "+m.Machine.Modules[name])
+	}
+	commit := m.Machine.Commit
+	if m.Machine.Dirty {
+		commit += " (with changes)"
+	}
+	all = append(all, fact{"libraries", strings.Join(modules, ", ")}, fact{"program", strings.TrimSpace(commit + " " + m.Machine.Go)},
+		fact{"machine", fmt.Sprintf("%s, kernel %s, %d processors", m.Machine.OS, m.Machine.Kernel, m.Machine.CPUs)})
+	return slices.DeleteFunc(all, func(f fact) bool { return f.Value == "" })
+}
+
+// said returns the words for the CSS class of a result.
+func said(tone string) string {
+	switch tone {
+	case string(checker.Violated):
+		return "broken"
+	case "costly":
+		return "extra or missing work"
+	}
+	return tone
+}
+
+// fault returns a sentence that names the components at fault, or "" if blame is empty.
+func fault(blame string) string {
+	if blame == "" {
+		return ""
+	}
+	parts := strings.Split(blame, ", ")
+	known := slices.DeleteFunc(slices.Clone(parts), func(part string) bool { return part == "unknown" })
+	others := ""
+	if len(known) == 0 {
+		return "The part at fault is unknown."
+	} else if len(known) < len(parts) {
+		others = ", and perhaps others"
+	}
+	return fmt.Sprintf("The %s %s at fault%s.", strings.Join(known, " and the "), plural.Word(len(known), "is", "are"), others)
+}
+
+// porcupine says in plain words which properties Porcupine has found violated, or returns "".
+func porcupine(v *checker.Verdict) string {
+	if v == nil {
+		return ""
+	}
+	var found []string
+	for _, o := range v.Oracles {
+		words := map[string]string{
+			oracle.PropertyMutex:    "the servers gave the lock to a worker while another still had it",
+			oracle.PropertyBeliefs:  "two workers thought that they had the lock at once",
+			oracle.PropertyTokens:   "a fencing token did not rise",
+			oracle.PropertyResource: "the writes are not linearizable: no order of them keeps the data right",
+		}[o.Property]
+		if o.Porcupine == oracle.AnswerIllegal && words != "" {
+			found = append(found, words)
+		}
+	}
+	if found == nil {
+		return ""
+	}
+	return "The checker Porcupine found that " + strings.Join(found, ", and that ") + "."
+}
+
+// trust lists the assumptions and the checks behind a verdict.
+func trust(t *report.RunSummary) []string {
+	all := []string{
+		"All times are from one clock, that of chaos. A lease counts from the request for it. So a slow machine can hide a violation, but cannot invent one.",
+	}
+	if _, _, d := t.Options(); d == history.ChecksLease {
+		all = append(all, "The holders check their lease before they write.")
+	} else {
+		all = append(all, "The holders trust the lock: they do not check their lease before they write.")
+	}
+	if v := t.Verdict; v != nil {
+		for _, o := range v.Oracles {
+			all = append(all, fmt.Sprintf("%s: the sweep says %s, Porcupine says %s (%d operations in %d parts).", o.Property, o.Sweep, o.Porcupine, o.Ops, o.Chunks))
+		}
+		c := v.Counts
+		all = append(all, fmt.Sprintf("%d acquires were answered and %d granted; the resource accepted %d writes and refused %d reads and writes; the final value of the resource is %d, expected %d.",
+			c.Acquires, c.Grants, c.Writes, c.Refused, c.Final, c.Expected),
+			fmt.Sprintf("Two or more workers relied on the lock at the same time for %s in total. Between the first and the last grant, there were %s in which no worker relied on it.", drawing.Time(v.SeveralHolders), drawing.Time(v.NoHolder)))
+	}
+	tl := t.Timeline()
+	if tl == nil {
+		return all
+	}
+	for i, f := range tl.Faults {
+		if i == 8 {
+			all = append(all, fmt.Sprintf("and %d more faults.", len(tl.Faults)-i))
+			break
+		}
+		proof := "its effect was NOT proved"
+		if f.Proved {
+			proof = "proof: " + strings.Join(f.Proof, "; ")
+		}
+		all = append(all, fmt.Sprintf("%s of %s, %s to %s; %s.", f.Name, targets.Words(f.Targets), drawing.Time(f.From), drawing.Time(f.To), proof))
+	}
+	return all
+}
+
+// margin describes the shortest time between two hosts that both relied on the lock, or their
+// overlap.
+func margin(tl *timeline.Timeline) string {
+	c := tl.Closest
+	switch {
+	case c == nil:
+		return ""
+	case c.Gap < 0:
+		return fmt.Sprintf("From %s, %s and %s both believed for %s that they held the lock.", drawing.Time(c.At), c.First, c.Second, drawing.Time(-c.Gap))
+	}
+	return fmt.Sprintf("The closest handover took %s, from %s to %s, at %s.", drawing.Time(c.Gap), c.First, c.Second, drawing.Time(c.At))
+}
+
+// limits lists what the run does not prove.
+func limits(t *report.RunSummary) []string {
+	all := []string{
+		"A safe run shows that this schedule, at these versions, broke nothing. It does not show that nothing can.",
+		"A broken run shows that it can happen. To see how often, repeat it with --trials.",
+	}
+	switch t.World {
+	case "sim":
+		all = append(all, "The lock library is real, but the servers and links are simulated. To check real servers, use --on local.")
+	case "local":
+		all = append(all, "Clients, servers and chaos share one kernel and one clock. The links use loopback.")
+	case "remote":
+		all = append(all, "Clients, links and chaos share one machine. Only the connections from there to the servers are real network.")
+	}
+	if t.Guard != workload.None {
+		all = append(all, "With a guard, a safe run does not show that the lock is safe: the guard may have prevented the damage. Failures of the lock are listed.")
+	}
+	return all
+}

@@ -1,0 +1,126 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/rise"
+	"lockchaos/internal/report/stats"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/duration"
+)
+
+// compareRates adds a failure for each kind of fault that breaks a lock in b more often than chance explains.
+func (x *Comparison) compareRates(a, b *results.Result) {
+	var pairs []rise.Pair
+	var paired []results.Rate
+	fewest := rise.Enough
+	for _, now := range b.Rates {
+		i := slices.IndexFunc(a.Rates, func(r results.Rate) bool { return r.Name == now.Name })
+		if i < 0 {
+			continue
+		}
+		was := a.Rates[i]
+		if was.Method != now.Method {
+			x.onRates = "The two results come from releases with different faults, so their rates were not compared."
+			return
+		}
+		pairs = append(pairs, rise.Pair{Before: stats.NewRate(was.Broken, was.Faults), After: stats.NewRate(now.Broken, now.Faults)})
+		paired = append(paired, now)
+		if n := min(was.Faults, now.Faults); n < rise.Enough && now.OfRounds == "" {
+			x.Few++
+			fewest = min(fewest, n)
+		}
+	}
+	risen := rise.Among(pairs)
+	for i, p := range pairs {
+		x.tellRate(b, paired[i], p, slices.Contains(risen, i))
+	}
+	if x.Few > 0 {
+		x.onRates = fmt.Sprintf("The test was too short to tell whether a lock breaks more often than before. That needs %d tries of each fault, not %d: use a longer --for.",
+			rise.Enough, fewest)
+	}
+}
+
+// tellRate lists a change that chance does not explain, a staged fault that begins or ceases to break a lock, and a
+// new cause with a failure file.
+func (x *Comparison) tellRate(b *results.Result, r results.Rate, p rise.Pair, hasRisen bool) {
+	isRandom := r.OfRounds != ""
+	check := results.Check{Name: r.Name, Run: r.Run, Incident: r.Incident}
+	what := "faults gave the lock to two workers"
+	if isRandom {
+		what = "runs " + r.OfRounds
+	}
+	check.Words = fmt.Sprintf("%d of %d %s, against %d of %d before", r.Broken, r.Faults, what, p.Before.N, p.Before.Of)
+	change, size := "changed", math.Abs(float64(r.Broken)/float64(r.Faults)-float64(p.Before.N)/float64(p.Before.Of))
+	switch {
+	case min(r.Faults, p.Before.Of) == 0:
+		return
+	case hasRisen, !isRandom && p.IsReversed():
+		x.Failures = append(x.Failures, failureOf(b, check))
+		change, size = "more often", sizeOfFailure+size
+		check.Words += ". That is too large a rise for chance"
+	case p.Differs(), !isRandom && (p.Before.N == 0) != (p.After.N == 0):
+	case r.File != "" && p.Before.N == 0 && p.After.N > 0:
+		change, size = "seen this time", 0
+		check.Words += ". Chance can explain that"
+	default:
+		return
+	}
+	line := change + ": " + checkWords(check)
+	if r.File != "" && (hasRisen || p.Before.N == 0) {
+		line += ". Its file: " + clean.Line(filepath.Join(b.Dir, r.File), maxWords)
+	}
+	x.list(size, line)
+}
+
+// compareCells reports each changed setting, and each staged fault whose outcome has changed.
+func (x *Comparison) compareCells(a, b *results.Result) {
+	for _, now := range b.Cells {
+		i := slices.IndexFunc(a.Cells, func(c results.Check) bool { return c.Name == now.Name && c.Method == now.Method })
+		if i >= 0 && a.Cells[i].Words != now.Words {
+			now.Words += ", against " + a.Cells[i].Words + " before"
+			size := sizeOfOutcome
+			if strings.HasPrefix(now.Name, "--") {
+				size = sizeOfSetting
+			}
+			x.list(size, "changed: "+checkWords(now))
+		}
+	}
+}
+
+func hasRandomFaults(r *results.Result) bool {
+	return slices.ContainsFunc(r.Rates, func(r results.Rate) bool { return r.OfRounds != "" })
+}
+
+// compareOutages reports each kind of fault whose outage has changed. It is a failure if the outage has grown by more
+// than chance explains.
+func (x *Comparison) compareOutages(a, b *results.Result) {
+	for _, now := range b.Outages {
+		i := slices.IndexFunc(a.Outages, func(o results.Outages) bool { return o.Name == now.Name })
+		if i < 0 || a.Outages[i].Method != now.Method {
+			continue
+		}
+		before, after := rise.Median(a.Outages[i].Lengths), rise.Median(now.Lengths)
+		check := results.Check{Name: now.Name + ", outage", Run: now.Run}
+		check.Words = fmt.Sprintf("nobody could work for %s, against %s before (medians)", duration.Seconds(after), duration.Seconds(before))
+		change, size := "changed", float64((after-before).Abs())/float64(max(before, after, 1))
+		switch hasGrown := rise.Longer(a.Outages[i].Lengths, now.Lengths); {
+		case hasGrown && now.Disturbed:
+			check.Words += ". The machine was busy, so this does not count"
+		case hasGrown:
+			change, size = "longer", sizeOfFailure+size
+			check.Words += ". That is too large a rise for chance"
+			x.Failures = append(x.Failures, failureOf(b, check))
+		case rise.ClearlyAbove(after, before):
+			check.Words += ". These tries are too few, or differ too much, to rule out chance: use a longer --for"
+		case !rise.ClearlyAbove(before, after):
+			continue
+		}
+		x.list(size, change+": "+checkWords(check))
+	}
+}

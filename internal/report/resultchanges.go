@@ -1,0 +1,200 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sort"
+	"strings"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/plural"
+)
+
+// Failure is a problem that the second result of a comparison has, and the first has not.
+type Failure struct {
+	// Part is the title of the part of a suite, or "".
+	Part string `json:"part,omitempty"`
+	Name string `json:"name"`
+	// Dir is the folder of a saved run that shows the failure, as chaos replay takes it. It is "" if there is
+	// none: a sweep and chaos app save no runs.
+	Dir string `json:"dir,omitempty"`
+	// Incident names the failure, if that run has several.
+	Incident string `json:"incident,omitempty"`
+}
+
+// failure returns the run of a cell with a new problem.
+func (c *Change) failure() Failure {
+	f := Failure{Name: fmt.Sprintf("%s × %s, %s", c.System, c.Guard, c.Column)}
+	shows := func(t *RunSummary) bool { return t.Mark == violated && !t.AsExpected || t.fails() }
+	if i := slices.IndexFunc(c.B.Runs, shows); i >= 0 {
+		f.Dir = c.B.Runs[i].Dir
+	} else if c.B.Shown != nil {
+		f.Dir = c.B.Shown.Dir
+	}
+	return f
+}
+
+func failureOf(r *results.Result, c results.Check) Failure {
+	if c.Run == "" {
+		return Failure{Name: c.Name}
+	}
+	return Failure{Name: c.Name, Dir: filepath.Join(r.Dir, c.Run), Incident: c.Incident}
+}
+
+// CompareCauses returns the comparison of two searches. b is the second one.
+func CompareCauses(causes *results.SearchChanges, b *results.Result) *Comparison {
+	x := &Comparison{A: causes.A, B: causes.B, Causes: causes}
+	for _, c := range b.ByBug() {
+		if slices.ContainsFunc(causes.New(), func(came results.Cause) bool { return cmp.Or(came.Bug, came.Name) == c.Name }) && causes.GapA == "" {
+			x.Failures = append(x.Failures, failureOf(b, c))
+		}
+	}
+	return x
+}
+
+// The sizes order the changes. That of a rate or an outage is between 0 and 1, and a failure adds sizeOfFailure.
+const sizeOfOutcome, sizeOfFailure, sizeOfSetting = 1.0, 2.0, 4.0
+
+// list inserts the line of a change before those of all smaller changes.
+func (x *Comparison) list(size float64, line string) {
+	i := sort.Search(len(x.sizes), func(i int) bool { return x.sizes[i] < size })
+	x.lines, x.sizes = slices.Insert(x.lines, i, line), slices.Insert(x.sizes, i, size)
+}
+
+// CompareChecks pairs the checks of two results of any kind by their names. a is nil if there is no first result.
+func CompareChecks(a, b *results.Result) *Comparison {
+	a = cmp.Or(a, &results.Result{Answer: "not run", Complete: true})
+	x := &Comparison{A: AnswerWords(a), B: AnswerWords(b), byChecks: true}
+	a = x.pairLocks(a, b)
+	was := map[string]results.Check{}
+	for _, c := range a.Checks {
+		was[c.Name] = c
+	}
+	fails := func(s results.Status) bool { return s == results.Failed || s == results.Known }
+	for _, c := range b.Checks {
+		old := was[c.Name]
+		before := old.Status
+		paired := (before == results.Passed || fails(before)) && c.Status != results.Unanswered
+		if paired {
+			x.Compared++
+		}
+		mayBeCorrected := fails(c.Status) && before == results.Passed && old.Method < c.Method
+		change := ""
+		switch {
+		case mayBeCorrected && old.Tested == c.Tested:
+			change = "corrected by the newer release"
+		case mayBeCorrected:
+			change, x.Gap = "only after", "the result before (an earlier release searched less, and with another version or other settings: repeat it)"
+		case c.Disturbed && before == results.Passed:
+			change = "changed"
+			c.Words += ". The machine was busy, so this does not count"
+		case fails(c.Status) && before == results.Passed, c.Status == results.Failed && !paired && a.Complete:
+			change, x.Failures = "new", append(x.Failures, failureOf(b, c))
+		case c.Status == results.Failed && !paired:
+			change, x.Gap = "only after", "the result before ("+a.Gap+")"
+		case c.Status == results.Passed && fails(before):
+			change, c.Words = "gone", ""
+		case c.Status == results.Failed:
+			change = "still there"
+		default:
+			continue
+		}
+		x.list(cmp.Or(map[string]float64{"new": sizeOfFailure + 1, "still there": -1}[change], sizeOfOutcome), change+": "+checkWords(c))
+	}
+	x.compareCells(a, b)
+	x.compareRates(a, b)
+	x.compareOutages(a, b)
+	if !a.Complete && x.Compared == 0 {
+		x.Gap = "the result before (" + a.Gap + ")"
+	}
+	if a.Rates != nil && b.Rates != nil && hasRandomFaults(a) != hasRandomFaults(b) {
+		x.Gap = "one result has staged faults, and the other random ones"
+	}
+	x.Against(b)
+	return x
+}
+
+// Against notes whether the second result is incomplete or inconclusive. It may then hide a new failure.
+func (x *Comparison) Against(b *results.Result) {
+	saidAlready := x.Missing > 0 || x.Causes != nil && x.Causes.GapB != ""
+	open := slices.IndexFunc(b.Checks, func(c results.Check) bool { return c.Status == results.Unanswered })
+	switch {
+	case saidAlready:
+	case !b.Complete:
+		x.Gap = "the result after (" + b.Gap + ")"
+	case open >= 0 && b.ExitCode != results.ExitExpected:
+		x.Gap = "the result after (no result for " + checkWords(b.Checks[open]) + ")"
+	}
+}
+
+// AddPart adds the comparison of one part of a suite.
+func (x *Comparison) AddPart(title string, part *Comparison) {
+	part.Title = title
+	x.Parts = append(x.Parts, part)
+	x.Compared += part.Compared
+	for _, f := range part.Failures {
+		f.Part = title
+		x.Failures = append(x.Failures, f)
+	}
+}
+
+// ExitCode is 1 for a new failure. Otherwise it is 70 if runs of B failed, and 2 if a gap may hide a new failure.
+func (x *Comparison) ExitCode() int {
+	code := results.ExitExpected
+	switch {
+	case len(x.Failures) > 0:
+		code = results.ExitUnexpected
+	case x.Failed > 0:
+		code = results.ExitHarness
+	case x.Missing > 0 || x.Gap != "":
+		code = results.ExitInconclusive
+	case x.Causes != nil:
+		code = x.Causes.ExitCode()
+	}
+	for _, p := range x.Parts {
+		code = results.Worse(code, p.ExitCode())
+	}
+	return code
+}
+
+// Empty reports whether A and B have nothing in common that could be compared.
+func (x *Comparison) Empty() bool {
+	return x.Compared == 0 && x.Causes == nil && !slices.ContainsFunc(x.Parts, func(p *Comparison) bool { return !p.Empty() })
+}
+
+// HasCells reports whether the comparison pairs the cells of two sets of runs.
+func (x *Comparison) HasCells() bool { return x.Causes == nil && x.Parts == nil && !x.byChecks }
+
+// checksHeadline is the headline of a comparison of checks, or of parts.
+func (x *Comparison) checksHeadline() string {
+	var words []string
+	if n := len(x.Failures); n > 0 {
+		words = append(words, "NEWLY BROKEN: "+count(n, "new failure")+".")
+	}
+	var open []string
+	for _, p := range x.Parts {
+		if code := p.ExitCode(); code != results.ExitExpected && code != results.ExitUnexpected {
+			open = append(open, p.Title)
+		}
+	}
+	if gap := cmp.Or(strings.Join(open, "; "), x.Gap); gap != "" {
+		words = append(words, "INCONCLUSIVE: "+clean.Line(gap, maxWords)+".")
+	}
+	alone := x.notCompared()
+	switch {
+	case words != nil:
+	case x.Empty():
+		return "Nothing was compared: no check is in both results."
+	case len(alone) > 0:
+		words = append(words, "The locks that both results have are not worse.")
+	default:
+		return "Nothing is newly broken."
+	}
+	if len(alone) > 0 {
+		words = append(words, "Not compared, because only one result has "+plural.Word(len(alone), "it", "them")+": "+clean.Line(strings.Join(alone, "; "), maxWords)+".")
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,75 @@
+package repo_test
+
+import (
+	"go/parser"
+	"go/token"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"lockchaos/internal/testkit/repo"
+)
+
+// layers has each folder with Go code, from the top. A package imports only from its own layer, and from those below.
+var layers = [][]string{
+	{"internal/testkit", "compose"}, // so only tests can import the test kit
+	{"cmd"},
+	{"internal/cli", "locktest"},
+	{"internal/commands"},
+	{"internal/report"},
+	{"internal/engine"},
+	{"faults", "checker"},
+	{"internal/cluster"},
+	{"internal/client", "workloads"},
+	{"internal/history", "internal/protocol", "internal/sys"},
+	{"internal/text"},
+	{"libraries", "examples"},
+}
+
+// seenByChecker has no server, no client and no code of a fault, so that a verdict rests on the history alone.
+var seenByChecker = []string{"checker", "workloads/workload", "internal/history", "internal/text"}
+
+func isIn(dir string, folders ...string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(dir+"/", folder+"/") })
+}
+
+func layerOf(dir string) int {
+	return slices.IndexFunc(layers, func(folders []string) bool { return isIn(dir, folders...) })
+}
+
+// commandOf returns the root package of the command that has a folder, or "".
+func commandOf(dir string) string {
+	if parts := strings.Split(dir, "/"); isIn(dir, "internal/commands") {
+		return path.Join(parts[:3]...)
+	}
+	return ""
+}
+
+func TestImportsPointDownwards(t *testing.T) {
+	for _, file := range filesEndingIn(t, ".go") {
+		from := path.Dir(file)
+		if layerOf(from) < 0 {
+			t.Errorf("%s is in no layer: see docs/internals/architecture.md", file)
+		}
+		if strings.HasSuffix(file, "_test.go") || moduleOf(from) != "." {
+			continue
+		}
+		parsed, err := parser.ParseFile(token.NewFileSet(), repo.Path(file), nil, parser.ImportsOnly)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, spec := range parsed.Imports {
+			to, isOurs := strings.CutPrefix(strings.Trim(spec.Path.Value, `"`), "lockchaos/")
+			switch command := commandOf(to); {
+			case !isOurs:
+			case layerOf(to) < layerOf(from):
+				t.Errorf("%s imports %s, which is in a higher layer", file, to)
+			case isIn(from, "checker") && !isIn(to, seenByChecker...) && to != "workloads":
+				t.Errorf("%s imports %s, but the checker may see only the history and the workloads", file, to)
+			case command != "" && command != to && !slices.Contains([]string{"", command}, commandOf(from)):
+				t.Errorf("%s imports %s, but may see only the root package of that command", file, to)
+			}
+		}
+	}
+}
