@@ -224,7 +224,7 @@ func (e example) checked(t *testing.T, all []*scenario.Scenario, kind string) st
 // In the texts below, ~ stands for a backtick.
 const findingsHead = `# Reference: findings
 
-<!-- Made by "make names" from the comments of the rules, checker/blame.go and internal/tolerance. -->
+<!-- Made by "make names" from the comments of the rules, checker/blame.go and internal/history/tolerance. -->
 
 A *finding* is something that went wrong in a run. This page says what each finding means, and which part of the system is to blame. [How it works](how.md#words) defines words such as worker, client, grant and lease.
 
@@ -290,7 +290,7 @@ In a report on these workloads, "the value" is a count, such as the number of ch
 const tolerancesHead = `
 ## Tolerances
 
-Measurements are never exact, and correct clients need time to react. So ~chaos~ reports a difference or a delay only if it exceeds the limit in this table. [tolerance.go](../internal/tolerance/tolerance.go) gives the reasons for the limits.
+Measurements are never exact, and correct clients need time to react. So ~chaos~ reports a difference or a delay only if it exceeds the limit in this table. [tolerance.go](../internal/history/tolerance/tolerance.go) gives the reasons for the limits.
 
 ~explore~ sends only one command at a time to the servers, so it measures more exactly. The last column shows its limit where that differs. "Poll" is the longest time that a waiting client sleeps between two tries (the [ability](search.md#abilities) ~poll_ms~).
 
