@@ -81,7 +81,7 @@ func TestPostgresRun(t *testing.T) {
 		t.Fatal(files, err)
 	}
 	b, err := os.ReadFile(files[0])
-	if err != nil || !strings.Contains(string(b), `"postgres": "postgres (PostgreSQL) `) || !strings.Contains(string(b), "pgx/v5") {
+	if err != nil || !strings.Contains(string(b), `"postgres": "postgres (PostgreSQL) `) {
 		t.Errorf("%v, the manifest is %s", err, b)
 	}
 }

@@ -149,9 +149,6 @@ func TestSecretsStayOutOfFailureFilesAndPages(t *testing.T) {
 	t.Parallel()
 	for i, a := range adapters {
 		t.Run(a.kit, func(t *testing.T) {
-			if _, err := exec.LookPath("node"); err != nil && a.kit == "node" {
-				t.Skip(err)
-			}
 			t.Parallel()
 			sender := withAdapter(t, i)
 			sender.chaos("explore", "--lock", a.lock, "--option", "pin=qz26xk", "--only", "contention,expire-before-request").expect(t, results.ExitUnexpected)

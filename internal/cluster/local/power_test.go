@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/redisserver"
 	"lockchaos/internal/testkit/stalltest"
+	"lockchaos/internal/testkit/testtier"
 )
 
 // Data that was written before SyncNode survives a power cut, and later data does not. But a server
@@ -213,7 +214,7 @@ func TestCutPowerAfterWAITAOF(t *testing.T) {
 	}
 	proof, err := c.CutPower(ctx, "n1")
 	if errors.Is(err, cluster.ErrIdle) {
-		t.Skip("the machine is too busy:", err)
+		testtier.BeyondMachine(t, "the machine is too busy: "+err.Error())
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -10,7 +10,6 @@ import (
 	"net"
 	"net/netip"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -66,7 +65,7 @@ func shardNodes() (nodes []cluster.NodeSpec) {
 // Each service keeps other users out, on each port of its servers and of their links.
 func TestEachServiceRefusesStrangers(t *testing.T) {
 	t.Parallel()
-	testtier.In(t, testtier.CI)
+	testtier.In(t, testtier.CI, testtier.Lease)
 	for _, s := range services(nil) {
 		if s.Kind == cluster.KindPostgres { // see TestStrangersAreRefused
 			continue
@@ -78,9 +77,7 @@ func TestEachServiceRefusesStrangers(t *testing.T) {
 			case cluster.KindRedis:
 				nodes = shardNodes()
 			case "kube-apiserver":
-				if _, err := exec.LookPath(s.Kind); err != nil {
-					t.Skip(err)
-				}
+				testtier.In(t, testtier.Lease)
 				nodes = nodes[:1]
 			}
 			c, err := openPublic(t).Up(deadline(t), cluster.Spec{Nodes: nodes, Hosts: []cluster.HostSpec{{Name: "w1"}}})
@@ -197,7 +194,7 @@ func TestClusterNeedsTLS(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	real, err := redisserver.Find()
 	if err != nil {
-		t.Skip(err)
+		t.Fatal(err)
 	}
 	program := filepath.Join(t.TempDir(), "redis-server")
 	script := fmt.Sprintf("#!/bin/sh\ncase \"$*\" in *--tls-*) echo Bad directive; exit 1;; esac\nexec %q \"$@\"\n", real)

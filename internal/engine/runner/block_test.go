@@ -49,7 +49,7 @@ func TestABlockIsTrustedOnlyIfItRenewsItself(t *testing.T) {
 			}
 			has := func(is func(history.Event) bool) bool { return slices.ContainsFunc(h.Events, is) }
 			if renews && !has(func(e history.Event) bool { return e.Kind == history.Record && e.Change.How == history.ChangeExtend }) {
-				t.Skip("the machine was too busy for a renewal")
+				testtier.BeyondMachine(t, "the machine was too busy for a renewal")
 			}
 			wrote := has(func(e history.Event) bool { return e.Do == history.Write })
 			isSilent := has(func(e history.Event) bool { return e.Can != nil && e.Can.SilentLoss })

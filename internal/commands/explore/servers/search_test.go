@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-const python = "python3 ../../../examples/hosts/testdata/locks/"
+const python = "python3 ../../../../examples/hosts/testdata/locks/"
 
 func open(tb testing.TB, lock string, nodes int) search.Search {
 	return openWith(tb, lock, stepping.Subject{World: scenario.Local, Nodes: nodes})
@@ -199,7 +199,7 @@ func TestCommandOnClosedConnection(t *testing.T) {
 func TestFloodOfConnections(t *testing.T) {
 	testtier.In(t, testtier.Long)
 	t.Parallel()
-	s := open(t, "env NODE_PATH=/usr/share/nodejs node ../../../examples/hosts/my_lock.js", 1)
+	s := open(t, "env NODE_PATH=/usr/share/nodejs node ../../../../examples/hosts/my_lock.js", 1)
 	run := func(schedule stepping.Schedule) *search.Outcome {
 		o, err := s.Conclude(t.Context(), search.Job{Job: stepping.Job{Schedule: schedule}})
 		if err != nil || o.Doubt != "" || o.Diverged || o.Faults != nil {
@@ -316,7 +316,7 @@ func TestEveryLock(t *testing.T) {
 
 func BenchmarkPythonHost(b *testing.B) {
 	for b.Loop() {
-		s := open(b, "python3 ../../../examples/hosts/my_lock.py", 1)
+		s := open(b, "python3 ../../../../examples/hosts/my_lock.py", 1)
 		expect(b, s, 0)
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"lockchaos/internal/testkit/testtier"
 )
 
-const myLock, habits = "python3 ../../../examples/hosts/my_lock.py", "python3 testdata/habits.py "
+const myLock, habits = "python3 ../../../../examples/hosts/my_lock.py", "python3 testdata/habits.py "
 
 var contention = stepping.Schedule{Situation: stepping.Contention}
 

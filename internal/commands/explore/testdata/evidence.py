@@ -7,7 +7,7 @@ import sys
 import threading
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "examples/hosts/testdata/locks"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[4] / "examples/hosts/testdata/locks"))
 from plain import CLOCK, Grant, Lock, Node
 
 

@@ -1,7 +1,7 @@
 """A lock whose key never expires. One process carries all its clients."""
 import os, sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../examples/hosts/testdata/locks"))
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts/testdata/locks"))
 from plain import Lock, Node, serve
 
 

@@ -1,7 +1,7 @@
 """A correct lock that cannot extend its lease."""
 import os, sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../examples/hosts/testdata/locks"))
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts/testdata/locks"))
 from plain import Grant, Lock
 
 

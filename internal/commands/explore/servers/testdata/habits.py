@@ -1,7 +1,7 @@
 """The correct lock of my_lock.py, with a habit that matters on the virtual clock. The argument names it."""
 import os, socket, struct, sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../examples/hosts"))
+sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts"))
 from hostkit import serve
 from my_lock import Lock, Redis
 

@@ -2,7 +2,7 @@
 import os
 import sys
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts"))
 from hostkit_election import Candidate, Election, serve
 from redis.asyncio import Redis
 

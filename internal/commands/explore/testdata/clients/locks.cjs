@@ -2,14 +2,14 @@
 'use strict';
 const { randomUUID } = require('crypto');
 const { setTimeout: sleep } = require('timers/promises');
-const { serveBlock, redisUrl, postgresUrl } = require('../../../examples/hosts/hostkit_block.cjs');
+const { serveBlock, redisUrl, postgresUrl } = require('../../../../../examples/hosts/hostkit_block.cjs');
 
 const TAKE = `INSERT INTO jobs VALUES ($1, clock_timestamp() + interval '1 s')
 ON CONFLICT (name) DO UPDATE SET until = excluded.until WHERE jobs.until <= clock_timestamp()`;
 
 const clients = {
   tiny(init) {
-    const { Redis } = require('../../../examples/hosts/hostkit_redis.cjs');
+    const { Redis } = require('../../../../../examples/hosts/hostkit_redis.cjs');
     const redis = new Redis(init);
     return async function withLock(name, work) {
       if (!(await redis.eval('return redis.call("SET", KEYS[1], ARGV[1], "NX", "EX", 1) and 1 or 0', name, randomUUID()))) return;

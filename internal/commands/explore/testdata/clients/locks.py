@@ -4,7 +4,7 @@ import os
 import sys
 from typing import Any, AsyncIterator, Iterator
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts"))
 from hostkit_block import Run, postgres_url, redis_url, serve_block
 
 Init = dict[str, Any]

@@ -7,7 +7,7 @@ import time
 import uuid
 from typing import Any
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts"))
 import on_postgres
 import on_redis
 from hostkit_election import Candidate, Election, serve

@@ -4,7 +4,7 @@ import sys
 import time
 from typing import Any, Optional
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts/testdata/locks"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts/testdata/locks"))
 from plain import Grant, Lock
 
 

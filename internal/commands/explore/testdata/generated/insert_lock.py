@@ -3,7 +3,7 @@ import os
 import sys
 from typing import Any, Optional
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts"))
 from hostkit import Grant, serve
 from on_postgres import Session, message
 

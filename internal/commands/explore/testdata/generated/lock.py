@@ -7,7 +7,7 @@ import threading
 import time
 from typing import Any, Callable, Optional
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts"))
 from hostkit import Grant, TooLate, serve
 from hostkit_block import serve_block
 

@@ -7,7 +7,7 @@ import os
 import sys
 from typing import Any
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts/testdata/locks"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts/testdata/locks"))
 from plain import ErrorReply, Node
 
 PLAIN = {"read": "GET $key", "take": "SET $key $owner PX $ttl", "renew": "PEXPIRE $key $ttl", "release": "DEL $key"}

@@ -4,7 +4,7 @@ import sys
 import threading
 from typing import Any, Optional
 
-sys.path.append(os.path.join(os.path.dirname(__file__), "../../../examples/hosts"))
+sys.path.append(os.path.join(os.path.dirname(__file__), "../../../../../examples/hosts"))
 from hostkit import Grant, serve
 from on_postgres import Session
 

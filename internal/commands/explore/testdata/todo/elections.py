@@ -7,7 +7,7 @@ import sys
 import threading
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "examples/hosts/testdata/locks"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[5] / "examples/hosts/testdata/locks"))
 from plain import DELETE, FIXED, RENEW, Node
 from hostkit_election import Election, serve
 

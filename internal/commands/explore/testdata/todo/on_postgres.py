@@ -7,7 +7,7 @@ import time
 
 import psycopg2
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "examples/hosts"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[5] / "examples/hosts"))
 import hostkit_election
 from hostkit import Grant, TooLate, postgres_url, serve
 

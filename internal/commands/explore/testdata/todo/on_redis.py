@@ -12,7 +12,7 @@ import sys
 import threading
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "examples/hosts/testdata/locks"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[5] / "examples/hosts/testdata/locks"))
 from plain import CLOCK, DELETE, FIXED, IF_OWNER, RENEW, Grant, Lock, Node
 
 CLIENT = secrets.token_hex(16)

@@ -6,7 +6,7 @@ import sys
 import threading
 import time
 
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[3] / "examples/hosts/testdata/locks"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[5] / "examples/hosts/testdata/locks"))
 from plain import DELETE, FIXED, IF_OWNER, RENEW, Grant, Lock, Node
 
 TAKE = "return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) and 1 or 0"
