@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bytes"
 	"encoding/json"
 	"time"
 )
@@ -42,10 +43,11 @@ func NewMemoryOn(now func() time.Time, h *History, header Header) *Recorder {
 
 // Bytes returns the history as a recorder writes it.
 func (h *History) Bytes() []byte {
-	b, _ := json.Marshal(h.Header) // cannot fail: it holds only texts and numbers
-	b = append(b, '\n')
+	var b bytes.Buffer
+	lines := json.NewEncoder(&b)
+	_ = lines.Encode(h.Header) // a history holds only texts and finite numbers
 	for i := range h.Events {
-		b = appendEvent(b, &h.Events[i])
+		_ = lines.Encode(&h.Events[i])
 	}
-	return b
+	return b.Bytes()
 }

@@ -105,14 +105,12 @@ func readAll(r io.Reader, name string, lines int) (*History, error) {
 	h := &History{}
 	br := bufio.NewReaderSize(r, 256<<10)
 	var read extent
-	var d decoder
 	for n := 1; ; n++ {
 		line, err := readLine(br)
 		if err := read.add(line); err != nil {
 			return nil, &LineError{name, n, string(line), err}
 		}
 		h.reserve(lines)
-		d.collect()
 		if errors.Is(err, errLong) {
 			return nil, &LineError{name, n, string(line), err}
 		}
@@ -129,7 +127,7 @@ func readAll(r io.Reader, name string, lines int) (*History, error) {
 			h.Truncated = true
 			break
 		}
-		if perr := h.parse(line, n, &d); perr != nil {
+		if perr := h.parse(line, n); perr != nil {
 			return nil, &LineError{name, n, string(line), perr}
 		}
 	}
@@ -176,11 +174,17 @@ func readLine(br *bufio.Reader) ([]byte, error) {
 	}
 }
 
-func (h *History) parse(line []byte, n int, d *decoder) error {
+func (h *History) parse(line []byte, n int) error {
 	if n == 1 {
 		return h.parseHeader(line)
 	}
-	e, err := d.event(line, h.Header.Version)
+	var e Event
+	var err error
+	if h.Header.Version == 1 {
+		err = parseVersion1(line, &e)
+	} else {
+		err = strict(line, &e)
+	}
 	if err != nil {
 		return err
 	}
@@ -257,19 +261,6 @@ func (e *Event) validate() error {
 	}
 	if (e.Kind == Return || e.Kind == Ledger) && !results[e.Result] {
 		return fmt.Errorf("unknown result %q in a %s", e.Result, e.Kind)
-	}
-	return nil
-}
-
-func strict(line []byte, v any) error {
-	d := json.NewDecoder(bytes.NewReader(line))
-	d.DisallowUnknownFields()
-	if err := d.Decode(v); err != nil {
-		return err
-	}
-	// Do not use More: it treats a stray } or ] as the end.
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("more than one value on the line")
 	}
 	return nil
 }

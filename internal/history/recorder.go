@@ -2,6 +2,7 @@ package history
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -41,7 +42,8 @@ func short(s string) string {
 type Recorder struct {
 	mu   sync.Mutex
 	w    *bufio.Writer // nil for NewMemory
-	buf  []byte        // the current line
+	line bytes.Buffer
+	json *json.Encoder // writes to line
 	keep *History      // if not nil, the recorder also stores all events here
 	// Threads lists the hosts that are threads of one process. A server cannot tell which of them
 	// sent a command. Set it before the first event.
@@ -69,7 +71,8 @@ func NewRecorder(w io.Writer, h Header) (*Recorder, error) {
 		w: bufio.NewWriterSize(w, 64<<10), header: h, now: time.Now, start: time.Now(),
 		failed: make(chan struct{}), stop: make(chan struct{}), done: make(chan struct{}),
 	}
-	if err := r.line(h); err != nil {
+	r.json = json.NewEncoder(&r.line)
+	if err := json.NewEncoder(r.w).Encode(h); err != nil {
 		return nil, err
 	}
 	if err := r.w.Flush(); err != nil {
@@ -105,9 +108,10 @@ func (r *Recorder) Put(e *Event) {
 	}
 	e.Owner, e.Code, e.Text = short(e.Owner), short(e.Code), short(e.Text)
 	if r.w != nil {
-		r.buf = appendEvent(r.buf[:0], e)
+		r.line.Reset()
+		r.setErr(r.json.Encode(e))
 	}
-	r.size += int64(len(r.buf))
+	r.size += int64(r.line.Len())
 	if r.size > maxSize || r.w != nil && r.seq > maxEvents {
 		r.ended = true
 		r.setErr(errFull)
@@ -118,7 +122,7 @@ func (r *Recorder) Put(e *Event) {
 		r.OnEvent(e)
 	}
 	if r.w != nil {
-		_, err := r.w.Write(r.buf)
+		_, err := r.w.Write(r.line.Bytes())
 		r.setErr(err)
 	}
 	if r.keep != nil {
@@ -195,17 +199,6 @@ func (r *Recorder) flusher() {
 			_ = r.Flush() // the error is kept, and returned by Err and Close
 		}
 	}
-}
-
-func (r *Recorder) line(v any) error {
-	b, err := json.Marshal(v)
-	if err != nil {
-		return err
-	}
-	if _, err := r.w.Write(b); err != nil {
-		return err
-	}
-	return r.w.WriteByte('\n')
 }
 
 func (r *Recorder) setErr(err error) {

@@ -17,7 +17,10 @@ import (
 	"unicode/utf8"
 
 	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/testtier"
 )
+
+var _ = testtier.Race
 
 // head is a header that a reader accepts.
 var head = history.Header{

@@ -11,7 +11,6 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/history"
-	"lockchaos/internal/text/plainjson"
 	"lockchaos/workloads/workload"
 )
 
@@ -90,8 +89,8 @@ func (r *Redis) Ledger(ctx context.Context) ([]Entry, error) {
 			return nil, fmt.Errorf("read the ledger: %w", err)
 		}
 		for _, s := range page {
-			e, err := entryOf([]byte(s))
-			if err != nil {
+			var e Entry
+			if err := json.Unmarshal([]byte(s), &e); err != nil {
 				return nil, fmt.Errorf("ledger entry %d, %q: %w", len(all)+1, s, err)
 			}
 			all = append(all, e)
@@ -100,20 +99,6 @@ func (r *Redis) Ledger(ctx context.Context) ([]Entry, error) {
 			return all, nil
 		}
 	}
-}
-
-func entryOf(text []byte) (Entry, error) {
-	o := plainjson.Open(text)
-	e := Entry{
-		Op: o.Int("op"), Do: history.Do(o.Text("do")), Host: string(o.Text("host")), Grant: o.Int("grant"),
-		Token: o.Int("token"), OK: o.Bool("ok"), Before: o.Int("before"), Value: o.Int("value"),
-	}
-	if o.Done() {
-		return e, nil
-	}
-	e = Entry{}
-	err := json.Unmarshal(text, &e)
-	return e, err
 }
 
 func (r *Redis) Final(ctx context.Context) (int64, error) {

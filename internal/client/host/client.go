@@ -225,9 +225,6 @@ func (c *Client) line(b []byte) error {
 	if bytes.HasPrefix(b, []byte(`{"event"`)) { // avoid a second parse: the events of the built-in host start like this
 		return c.event(b)
 	}
-	if r, ok := plainReply(b); ok {
-		return c.reply(r, b)
-	}
 	var l struct {
 		Reply
 		Event string `json:"event"`

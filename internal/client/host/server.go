@@ -93,8 +93,8 @@ func Serve(ctx context.Context, in io.Reader, out io.Writer, dial Dialer) error 
 		if err != nil {
 			return fmt.Errorf("read requests: %w", err)
 		}
-		r, err := readRequest(line)
-		if err != nil {
+		var r Request
+		if err := json.Unmarshal(line, &r); err != nil {
 			return fmt.Errorf("request %s: %w", excerpt.Of(line), err)
 		}
 		if r.Op == OpClose {
