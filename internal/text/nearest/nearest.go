@@ -1,7 +1,11 @@
 // Package nearest finds the name that a user probably meant.
 package nearest
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/agnivade/levenshtein"
+)
 
 // A text with more than longestName bytes gets no hint. To compare it with each name could take seconds.
 const longestName = 200
@@ -32,9 +36,9 @@ func Hint(typed string, names []string) string {
 func Name(typed string, names []string) (best string, edits int) {
 	edits = -1
 	for _, name := range names {
-		n := distance(typed, name)
+		n := levenshtein.ComputeDistance(typed, name)
 		if !strings.Contains(typed, "/") {
-			n = min(n, distance(typed, name[strings.LastIndex(name, "/")+1:]))
+			n = min(n, levenshtein.ComputeDistance(typed, name[strings.LastIndex(name, "/")+1:]))
 		}
 		if len(typed) > 2 && strings.HasPrefix(name, typed) { // typed is the start of this name
 			n = min(n, 1)
@@ -53,25 +57,4 @@ func fitsBetter(typed, name, best string) bool {
 		return len(name) < len(best)
 	}
 	return len(name) == len(typed) && len(best) != len(typed)
-}
-
-// distance is the Levenshtein distance: how many characters to insert, remove or replace.
-func distance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			replace := diagonal
-			if a[i] != b[j] {
-				replace++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(replace, row[j]+1, diagonal+1)
-		}
-	}
-	return row[len(b)]
 }
