@@ -92,7 +92,10 @@ func (f inventoryFlags) search(ctx context.Context, dir string, out io.Writer) e
 			return exit.Usage(err)
 		}
 	}
-	if err := v.Search(ctx, os.DirFS(dir)); err != nil {
+	err := v.Search(ctx, os.DirFS(dir))
+	if _, isInput := errors.AsType[*input.EncodingError](err); isInput {
+		return exit.Usage(err)
+	} else if err != nil {
 		return exit.Harness(err)
 	}
 	if f.register != "" {
@@ -129,7 +132,8 @@ func (f inventoryFlags) readRegister() ([]byte, error) {
 		return nil, fmt.Errorf("--register %s: no such file: correct the name, or run without --check to create it", f.register)
 	case err != nil && !missing:
 		return nil, err
-	case f.check && len(bytes.TrimSpace(input.Text(b))) == 0:
+	}
+	if text, _ := input.Text(b, f.register); f.check && len(bytes.TrimSpace(text)) == 0 { // Wrappers reports the encoding
 		return nil, fmt.Errorf("--register %s: the file is empty: run without --check to fill it", f.register)
 	}
 	return b, nil

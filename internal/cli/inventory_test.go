@@ -18,12 +18,17 @@ func TestInventoryBadInput(t *testing.T) {
 	if err := os.WriteFile(register, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
+	legacy := t.TempDir()
+	if err := os.WriteFile(filepath.Join(legacy, "a.py"), []byte("# caf\xe9\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
 	empty := filepath.Join(dir, "empty.yaml")
 	if err := os.WriteFile(empty, []byte("\r\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	for name, args := range map[string][]string{
 		"no folder":                {filepath.Join(dir, "none")},
+		"source in Windows-1252":   {legacy},
 		"a file":                   {register},
 		"format":                   {dir, "--format", "xml"},
 		"register without folder":  {dir, "--register", filepath.Join(dir, "none", "locks.yaml")},

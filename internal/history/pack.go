@@ -7,6 +7,8 @@ import (
 	"errors"
 	"io"
 	"os"
+
+	"lockchaos/internal/text/input"
 )
 
 // Packed is the file name extension of a packed history.
@@ -52,5 +54,5 @@ func OpenText(path string) (io.ReadCloser, error) {
 	return struct {
 		io.Reader
 		io.Closer
-	}{text, f}, nil
+	}{input.Decoded(text), f}, nil
 }

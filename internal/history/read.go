@@ -2,7 +2,6 @@ package history
 
 import (
 	"bufio"
-	"bytes"
 	"compress/flate"
 	"compress/gzip"
 	"encoding/json"
@@ -12,6 +11,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/text/excerpt"
+	"lockchaos/internal/text/input"
 )
 
 // History is a whole history in memory.
@@ -89,7 +89,7 @@ func OpenHeader(path string) (Header, error) {
 		return Header{}, &LineError{path, 1, string(line), err}
 	}
 	h := &History{}
-	if err := h.parseHeader(line); err != nil {
+	if err := h.parse(line, 1); err != nil {
 		return Header{}, &LineError{path, 1, string(line), err}
 	}
 	return h.Header, nil
@@ -175,6 +175,9 @@ func readLine(br *bufio.Reader) ([]byte, error) {
 }
 
 func (h *History) parse(line []byte, n int) error {
+	if err := input.CheckLine(line); err != nil {
+		return err
+	}
 	if n == 1 {
 		return h.parseHeader(line)
 	}
@@ -203,7 +206,7 @@ func (h *History) parse(line []byte, n int) error {
 
 func (h *History) parseHeader(line []byte) error {
 	// Unknown fields are allowed, because the error for a newer version must name the version.
-	if err := json.Unmarshal(bytes.TrimPrefix(line, []byte("\ufeff")), &h.Header); err != nil {
+	if err := json.Unmarshal(line, &h.Header); err != nil {
 		return err
 	}
 	switch {

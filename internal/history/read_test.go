@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
@@ -34,6 +36,8 @@ var broken = []struct{ name, text string }{
 	{"no ttl", `{"format":"lockchaos-history","version":2}` + "\n"},
 	{"negative ttl", `{"format":"lockchaos-history","version":2,"ttl":-5}` + "\n"},
 	{"ttl in words", `{"format":"lockchaos-history","version":2,"ttl":"300ms"}` + "\n"},
+	{"Windows-1252", headLine + "{\"seq\":1,\"t\":0,\"kind\":\"note\",\"text\":\"caf\xe9\"}\n"},
+	{"repeated field", headLine + `{"seq":1,"t":0,"kind":"call","kind":"note"}` + "\n"},
 	{"garbage in the middle", headLine + note(1, 0) + "\x00\xff\xfe\n" + note(2, 0)},
 	{"empty line in the middle", headLine + note(1, 0) + "\n" + note(2, 0)},
 	{"line cut in the middle", headLine + note(1, 0)[:12] + "\n" + note(2, 0)},
@@ -80,6 +84,25 @@ func TestBrokenHistories(t *testing.T) {
 		fmt.Fprintf(&b, "%s\n    %v\n", c.name, err)
 	}
 	golden.Check(t, "testdata/broken.txt", b.String())
+}
+
+// A crash can cut the last line within a character, and a power loss can leave zero bytes.
+func TestEncodings(t *testing.T) {
+	text := headLine + note(1, 0)
+	for name, saved := range map[string]string{
+		"byte-order mark": "\ufeff" + text,
+		"UTF-16":          "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00",
+		"cut character":   text + `{"seq":2,"t":0,"kind":"note","text":"` + history.Arrow[:2],
+		"zero bytes":      text + "\x00\x00\x00",
+	} {
+		file := filepath.Join(t.TempDir(), "history.jsonl")
+		if err := os.WriteFile(file, []byte(saved), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if h, err := history.Open(file); err != nil || len(h.Events) != 1 || h.Truncated != strings.HasPrefix(saved, text) {
+			t.Errorf("%s: %+v, %v", name, h, err)
+		}
+	}
 }
 
 func TestTruncatedTail(t *testing.T) {

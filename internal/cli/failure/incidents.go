@@ -27,7 +27,7 @@ func Incidents(dir, kind string) ([]results.Incident, error) {
 		if err != nil {
 			return nil, err
 		}
-		s, err := scenario.Load(filepath.Join(run.Dir, results.ScenarioFile))
+		s, err := scenario.LoadSaved(filepath.Join(run.Dir, results.ScenarioFile))
 		if err != nil {
 			return nil, err
 		}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/yamlfile"
 )
 
@@ -74,7 +73,10 @@ func checkSecrets(path string) error {
 	if err != nil {
 		return err
 	}
-	for i, line := range strings.Split(string(input.Text(source)), "\n") {
+	if source, err = yamlfile.Content(source, path); err != nil {
+		return err
+	}
+	for i, line := range strings.Split(string(source), "\n") {
 		n, text := i+1, comment.ReplaceAllString(line, "")
 		switch {
 		case passwordKey.MatchString(text):

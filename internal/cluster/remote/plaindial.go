@@ -28,10 +28,13 @@ func (p Plain) secret() (string, error) {
 		return s, nil
 	case p.PasswordFile != "":
 		b, err := input.Secret.ReadFile(p.PasswordFile)
+		if err == nil {
+			b, err = input.UTF8(b, p.PasswordFile)
+		}
 		if err != nil {
 			return "", fmt.Errorf("password_file: %w", err)
 		}
-		s := strings.TrimSuffix(strings.TrimSuffix(string(input.UTF8(b)), "\n"), "\r")
+		s := strings.TrimSuffix(strings.TrimSuffix(string(b), "\n"), "\r")
 		if s == "" {
 			return "", fmt.Errorf("password_file %s: the file is empty", p.PasswordFile)
 		}
@@ -85,12 +88,12 @@ func (p Plain) tlsConfig() (*tls.Config, error) {
 		c.ServerName, _, _ = net.SplitHostPort(p.Server) // the address was checked before
 	}
 	if p.CA != "" {
-		pem, err := input.Certificate.ReadFile(p.CA)
+		pem, err := input.Certificate.ReadText(p.CA)
 		if err != nil {
 			return nil, fmt.Errorf("ca: %w", err)
 		}
 		c.RootCAs = x509.NewCertPool()
-		if !c.RootCAs.AppendCertsFromPEM(input.Text(pem)) {
+		if !c.RootCAs.AppendCertsFromPEM(pem) {
 			return nil, fmt.Errorf("ca %s: no certificate in it", p.CA)
 		}
 	}
@@ -105,15 +108,15 @@ func (p Plain) tlsConfig() (*tls.Config, error) {
 }
 
 func (p Plain) keyPair() (tls.Certificate, error) {
-	cert, err := input.Certificate.ReadFile(p.Cert)
+	cert, err := input.Certificate.ReadText(p.Cert)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	key, err := input.Certificate.ReadFile(p.Key)
+	key, err := input.Certificate.ReadText(p.Key)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	return tls.X509KeyPair(input.Text(cert), input.Text(key))
+	return tls.X509KeyPair(cert, key)
 }
 
 // Dial opens a connection that is logged in.

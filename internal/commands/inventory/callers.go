@@ -43,7 +43,7 @@ func (v *Inventory) follow(ctx context.Context, dir fs.FS, files []*codeFile) {
 		}
 		s, contents, added := newSurvey(level), make([]string, len(files)), make([][]*Lock, len(files))
 		each(ctx, len(files), func(i int) {
-			content, _ := read(dir, files[i].name) // it was readable a moment ago
+			content, _, _ := read(dir, files[i].name) // it was readable a moment ago
 			if text := string(content); s.read(files[i].name, text) {
 				contents[i] = text
 			}

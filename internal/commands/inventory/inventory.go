@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
@@ -81,6 +82,7 @@ var (
 // codeFile is a file with source code, and what was found in it.
 type codeFile struct {
 	name, skip     string // skip is the reason not to search it
+	err            error  // the file is no text
 	lines, unnamed int
 	locks, imports []*Lock
 	interfaces     []goInterface
@@ -89,16 +91,19 @@ type codeFile struct {
 	source         *source // nil until the file seems to have a lock
 }
 
-// Search finds the locks below a folder. It does not follow symbolic links.
+// Search finds the locks below a folder. It does not follow symbolic links. It returns an
+// *input.EncodingError for each file that is no text.
 func (v *Inventory) Search(ctx context.Context, dir fs.FS) error {
 	v.Skipped = map[string]int{}
 	files, err := v.list(ctx, dir)
 	each(ctx, len(files), func(i int) { files[i].search(dir) })
+	errs := []error{err}
 	files = slices.DeleteFunc(files, func(f *codeFile) bool {
+		errs = append(errs, f.err)
 		if f.skip != "" {
 			v.Skipped[f.skip]++
 		}
-		return f.skip != ""
+		return f.skip != "" || f.err != nil
 	})
 	v.follow(ctx, dir, files)
 	for _, f := range files {
@@ -124,9 +129,9 @@ func (v *Inventory) Search(ctx context.Context, dir fs.FS) error {
 		})
 	}
 	if ctx.Err() == nil {
-		v.findVersions(dir)
+		errs = append(errs, v.findVersions(dir))
 	}
-	return cmp.Or(err, context.Cause(ctx))
+	return cmp.Or(context.Cause(ctx), errors.Join(errs...))
 }
 
 // each calls do with the numbers below n, on all processors, until ctx ends.
@@ -146,7 +151,7 @@ func each(ctx context.Context, n int, do func(int)) {
 // search finds the calls of libraries in the file.
 func (f *codeFile) search(dir fs.FS) {
 	var content []byte
-	if content, f.skip = read(dir, f.name); f.skip != "" {
+	if content, f.skip, f.err = read(dir, f.name); f.skip != "" || f.err != nil {
 		return
 	}
 	if f.locks, f.unnamed = f.find(content); len(f.locks) > maxLocks {
@@ -184,6 +189,7 @@ func (v *Inventory) list(ctx context.Context, dir fs.FS) ([]*codeFile, error) {
 			skip("tests")
 			return fs.SkipDir
 		case languages[path.Ext(name)] == "" || d.IsDir():
+		case strings.HasPrefix(name, "._"): // macOS keeps the attributes of a file there
 		case !d.Type().IsRegular():
 			skip("links and devices")
 		case !v.Tests && testFile.MatchString(name):
@@ -196,26 +202,25 @@ func (v *Inventory) list(ctx context.Context, dir fs.FS) ([]*codeFile, error) {
 	return files, err
 }
 
-// read returns the content of a file, or the reason to skip it.
-func read(dir fs.FS, file string) (content []byte, skip string) {
+// read returns the text of a file, or the reason to skip it. A file that is no text is an error, because it
+// may hide a lock.
+func read(dir fs.FS, file string) (content []byte, skip string, err error) {
 	info, err := fs.Stat(dir, file)
 	if err == nil && info.Size() > int64(input.Source) { // probably data
-		return nil, "larger than 1 MiB"
+		return nil, "larger than 1 MiB", nil
 	}
 	if err == nil {
 		content, err = fs.ReadFile(dir, file)
-		content = bytes.ToValidUTF8(input.Text(content), []byte("\ufffd")) // as the lexer does, so that offsets agree
 	}
+	if err != nil {
+		return nil, "unreadable", nil
+	}
+	content, err = input.Text(content, file)
 	head := content[:min(len(content), 2000)]
-	switch {
-	case err != nil:
-		return nil, "unreadable"
-	case bytes.IndexByte(content, 0) >= 0:
-		return nil, "binary"
-	case generated.Match(head) || len(head) == 2000 && bytes.Count(head, []byte("\n")) < 5:
-		return nil, "generated"
+	if generated.Match(head) || len(head) == 2000 && bytes.Count(head, []byte("\n")) < 5 {
+		return nil, "generated", nil
 	}
-	return content, ""
+	return content, "", err
 }
 
 // message matches the start of a call that prints a message. A lock command in a message is not

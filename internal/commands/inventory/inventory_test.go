@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -95,6 +96,25 @@ func search(t *testing.T, dir fs.FS) *Inventory {
 		t.Fatal(err)
 	}
 	return v
+}
+
+// A file that cannot be decoded may hide a lock, or its version.
+func TestEachFileThatIsNoTextIsNamed(t *testing.T) {
+	const code = "import redis\nredis.lock('a', 5)\n"
+	wide := strings.Join(strings.Split(code, ""), "\x00") + "\x00"
+	v := &Inventory{}
+	err := v.Search(t.Context(), fstest.MapFS{
+		"marked.py":        {Data: []byte("\xff\xfe" + wide)},
+		"unmarked.py":      {Data: []byte(wide)},
+		"windows.py":       {Data: []byte(code + "# caf\xe9\n")},
+		"._windows.py":     {Data: []byte("\x00\x05\x16\x07")},
+		"generated.py":     {Data: []byte("# @generated \xa9\n" + code)},
+		"requirements.txt": {Data: []byte("redis==5.0.1\n# caf\xe9\n")},
+	})
+	want := []string{"unmarked.py:1: a zero byte", "windows.py:3: not UTF-8", "requirements.txt:2: not UTF-8"}
+	if !slices.EqualFunc(strings.Split(fmt.Sprint(err), "\n"), want, strings.HasPrefix) || len(v.Locks) != 1 {
+		t.Errorf("%d locks, and %v", len(v.Locks), err)
+	}
 }
 
 // An alias keeps its exact version only if it leads to a package of the same library.

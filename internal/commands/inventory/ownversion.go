@@ -36,6 +36,9 @@ func WithVersion(lock, folder string) (string, error) {
 		tree.Prefer(path.Join(inside, info.Name()), l.Ecosystem)
 	}
 	v := tree.Version(inside+"/code", l.Ecosystem, l.Packages)
+	if err := tree.Err(); err != nil {
+		return "", fmt.Errorf("in %s: %w", root, err)
+	}
 	switch v.Precision {
 	case manifests.Exact:
 		return name + "@" + v.Text + lock[len(name):], nil

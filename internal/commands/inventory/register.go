@@ -117,11 +117,15 @@ func notAList(line string, number int, file string) error {
 // parseRegister parses a register. file is its name in errors.
 func parseRegister(b []byte, file string) (*register, error) {
 	r := &register{newline: "\n"}
-	b = input.UTF8(b)
+	b, err := input.UTF8(b, file)
+	if err != nil {
+		return nil, err
+	}
 	if bytes.Contains(b, []byte("\r\n")) {
 		r.newline = "\r\n"
 	}
-	if b = bytes.TrimRight(input.Text(b), " \t\n\x1a"); len(b) == 0 {
+	b, _ = input.Text(b, file) // UTF8 has checked it
+	if b = bytes.TrimRight(b, " \t\n\x1a"); len(b) == 0 {
 		b = []byte(heading)
 	}
 	if err := checkSize(b, file); err != nil {

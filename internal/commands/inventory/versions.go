@@ -60,7 +60,7 @@ func importedPackages(language, library, text string) []string {
 }
 
 // findVersions gives each lock the version of its library. A use of a wrapper gets that of the wrapper.
-func (v *Inventory) findVersions(dir fs.FS) {
+func (v *Inventory) findVersions(dir fs.FS) error {
 	tree, known := manifests.New(dir), map[[3]string]*release{}
 	for _, l := range v.Locks {
 		origin := l
@@ -84,4 +84,5 @@ func (v *Inventory) findVersions(dir fs.FS) {
 		l.release = known[key]
 	}
 	v.unreadable = tree.Problems()
+	return tree.Err()
 }

@@ -71,7 +71,10 @@ func Read(path string) ([]string, error) {
 }
 
 func parse(path string, text []byte) (names []string, err error) {
-	for i, line := range strings.Split(string(input.Text(text)), "\n") {
+	if text, err = input.Text(text, path); err != nil {
+		return nil, err
+	}
+	for i, line := range strings.Split(string(text), "\n") {
 		line, _, _ = strings.Cut(line, "#")
 		line = strings.TrimSpace(line)
 		name := strings.ToLower(line)

@@ -31,7 +31,7 @@ func Repeatable(dir string) (*Manifest, *scenario.Scenario, error) {
 	if err := m.checkValues(); err != nil {
 		return wrong(err)
 	}
-	s, err := scenario.Load(filepath.Join(dir, ScenarioFile))
+	s, err := scenario.LoadSaved(filepath.Join(dir, ScenarioFile))
 	if err != nil {
 		return nil, nil, err
 	}

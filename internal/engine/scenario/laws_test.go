@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/text/encoding/unicode"
 )
 
 const random = `name: mine/random
@@ -68,6 +70,12 @@ func TestLaws(t *testing.T) {
 	}
 	if again, err := s.Drawn(1); err != nil || !bytes.Equal(again.Source, a.Source) {
 		t.Errorf("the same seed draws other times (%v)", err)
+	}
+	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes([]byte(source))
+	if s, err := Parse(wide, "random.yaml"); err != nil {
+		t.Error(err)
+	} else if again, err := s.Drawn(1); err != nil || !bytes.Equal(again.Source, a.Source) {
+		t.Errorf("a file in UTF-16 draws other times (%v)", err)
 	}
 	if other, err := s.Drawn(2); err != nil || bytes.Equal(other.Source, a.Source) {
 		t.Errorf("another seed draws the same times (%v)", err)

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bytes"
 	"errors"
 	"slices"
 
@@ -19,10 +20,24 @@ func Load(path string) (*Scenario, error) {
 	return Parse(b, path)
 }
 
+// LoadSaved is Load for the copy in a result. Up to 0.10.0, a copy could have bytes that are not UTF-8, and
+// each stood for U+FFFD.
+func LoadSaved(path string) (*Scenario, error) {
+	b, err := yamlfile.Read(path)
+	if err != nil {
+		return nil, err
+	}
+	b, _ = input.UTF8(b, path) // Parse checks the text
+	return Parse([]byte(string(bytes.Runes(b))), path)
+}
+
 // Parse reads and validates a scenario. Errors use file as the name of the file.
 func Parse(source []byte, file string) (*Scenario, error) {
+	source, err := yamlfile.Content(source, file)
+	if err != nil {
+		return nil, err
+	}
 	s := &Scenario{File: file, Source: source, Deadline: locks.Duration(DefaultDeadline)}
-	source = input.Text(source)
 	if err := s.read(source, file); err != nil {
 		return nil, err
 	}

@@ -352,6 +352,19 @@ func TestNameOfFile(t *testing.T) {
 	}
 }
 
+func TestOnlyASavedCopyMayBeInWindows1252(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "x.yaml")
+	if err := os.WriteFile(file, []byte("# caf\xe9\n"+good), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := scenario.Load(file); !strings.HasPrefix(fmt.Sprint(err), file+":1: not UTF-8") {
+		t.Error(err)
+	}
+	if _, err := scenario.LoadSaved(file); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestLoad(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "x.yaml")

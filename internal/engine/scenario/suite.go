@@ -15,7 +15,6 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 
-	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/yamlfile"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
@@ -102,9 +101,12 @@ func isSuite(source []byte, file string) bool {
 
 // ParseSuite reads and validates a suite. Errors use file as the name of the file.
 func ParseSuite(source []byte, file string) (*Suite, error) {
-	source = input.Text(source)
+	source, err := yamlfile.Content(source, file)
+	if err != nil {
+		return nil, err
+	}
 	s := &Suite{Canary: DefaultCanary, file: file, source: source}
-	err := yamlfile.Parse(source, file, s, nil, func() error { return locate(source, file, s.validate()...) })
+	err = yamlfile.Parse(source, file, s, nil, func() error { return locate(source, file, s.validate()...) })
 	if err != nil {
 		return nil, err
 	}

@@ -51,7 +51,7 @@ func (f *file) name() string { return filepath.Base(f.path) }
 func newFile(path string, content []byte) *file {
 	f := &file{path: path}
 	isPassword := false // it follows its bare name, and may look like a comment or an error
-	for i, text := range strings.Split(string(input.Text(content)), "\n") {
+	for i, text := range strings.Split(string(content), "\n") {
 		text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff")) // files that were joined have a mark each
 		if !isPassword && strings.HasPrefix(text, "#") {
 			continue
@@ -85,6 +85,9 @@ func open(path string) (*file, error) {
 	}
 	if len(content) > maxSize {
 		return nil, fmt.Errorf("%s: %w", path, unreadable("the file has more than 1 MB"))
+	}
+	if content, err = input.Text(content, path); err != nil {
+		return nil, err
 	}
 	return newFile(path, content), nil
 }

@@ -39,11 +39,11 @@ func Read(file string) (Token, error) {
 		return Token{}, err
 	}
 	if file != "" {
-		b, err := input.Secret.ReadFile(file)
+		b, err := input.Secret.ReadText(file)
 		if err != nil {
 			return Token{}, fmt.Errorf("cannot read the token: %w", err)
 		}
-		from, secret = file, string(input.Text(b))
+		from, secret = file, string(b)
 	} else if secret == "" {
 		return Token{}, nil
 	}

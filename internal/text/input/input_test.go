@@ -43,8 +43,21 @@ func TestEndlessFile(t *testing.T) {
 
 func TestText(t *testing.T) {
 	for _, saved := range []string{"\ufeffé\r\n😀\n", "é\r😀\r\x1a", "\xff\xfe\xe9\x00\r\x00\n\x00\x3d\xd8\x00\xde\n\x00", "\xfe\xff\x00\xe9\x00\n\xd8\x3d\xde\x00\x00\n"} {
-		if got := string(Text([]byte(saved))); got != "é\n😀\n" {
-			t.Errorf("%q: %q", saved, got)
+		if got, err := Text([]byte(saved), "f"); string(got) != "é\n😀\n" || err != nil {
+			t.Errorf("%q: %q, %v", saved, got, err)
+		}
+	}
+}
+
+func TestOtherEncodings(t *testing.T) {
+	for name, c := range map[string]struct{ saved, want string }{
+		"Windows-1252":               {"a\r\ncaf\xe9\r\n", "f:2: not UTF-8"},
+		"Windows-1252 behind a mark": {"\ufeffa\n\ncaf\xe9", "f:3: not UTF-8"},
+		"UTF-16 without a mark":      {"a\x00\n\x00", "f:1: a zero byte"},
+		"UTF-32":                     {"\xff\xfe\x00\x00a\x00\x00\x00", "f:1: a zero byte"},
+	} {
+		if _, err := Text([]byte(c.saved), "f"); !strings.HasPrefix(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: %v, expected %s", name, err, c.want)
 		}
 	}
 }
@@ -78,7 +91,8 @@ func FuzzText(f *testing.F) {
 			wide = append(wide, byte(u), byte(u>>8))
 		}
 		var v any
-		got, want := fmt.Sprint(Text(wide), JSON(wide, &v)), fmt.Sprint(Text([]byte(text)), JSON([]byte(text), &v))
+		read := func(b []byte) string { return fmt.Sprint(Text(b, "f")) + fmt.Sprint(JSON(b, &v)) }
+		got, want := read(wide), read([]byte("\ufeff"+text))
 		if utf8.ValidString(text) && got != want {
 			t.Errorf("%s, expected %s", got, want)
 		}

@@ -19,7 +19,10 @@ const (
 
 // JSON decodes the content of a file into a pointer. Its errors name the line, if there is one.
 func JSON(b []byte, into any) error {
-	b = UTF8(b)
+	b, err := UTF8(b, "")
+	if err != nil {
+		return err
+	}
 	at, err := checkJSON(b)
 	if err == nil {
 		err = json.Unmarshal(b, into)

@@ -2,46 +2,79 @@ package input
 
 import (
 	"bytes"
-	"unicode/utf16"
+	"errors"
+	"fmt"
+	"io"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
-// Text returns the content of a file as UTF8 does, and with \n as its line end.
-func Text(b []byte) []byte {
-	b = UTF8(b)
-	if bytes.IndexByte(b, '\r') < 0 {
-		return b
-	}
-	return bytes.ReplaceAll(bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
+// Decoded removes a byte-order mark, and converts the UTF-16 that such a mark announces. All other bytes pass
+// unchanged, so the caller must check them.
+func Decoded(r io.Reader) io.Reader {
+	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
 }
 
-// UTF8 converts UTF-16, and removes a byte-order mark and the end-of-file mark of DOS. It does not use
-// golang.org/x/text, which would enlarge the playground's download.
-func UTF8(b []byte) []byte {
+// CheckLine refuses a decoded line that is no text. Its errors quote nothing, because the line may hold a secret.
+func CheckLine(line []byte) error {
 	switch {
-	case bytes.HasPrefix(b, []byte("\xff\xfe")):
-		b = fromUTF16(b, 0)
-	case bytes.HasPrefix(b, []byte("\xfe\xff")):
-		b = fromUTF16(b, 1)
+	case bytes.IndexByte(line, 0) >= 0:
+		return errors.New("a zero byte: expected a text file in UTF-8, or in UTF-16 with a byte-order mark")
+	case !utf8.Valid(line):
+		return errors.New("not UTF-8: save the file as UTF-8, not as Windows-1252 or another code page")
 	}
-	return bytes.TrimRight(bytes.TrimLeft(b, "\ufeff"), "\x1a")
+	return nil
 }
 
-// fromUTF16 decodes pairs of bytes. low is the place of the less significant byte in a pair.
-func fromUTF16(b []byte, low int) []byte {
-	unit := func(i int) rune { return rune(b[i+low]) | rune(b[i+1-low])<<8 }
-	size := 0 // an upper bound, so that a large text is never copied
-	for i := 0; i+1 < len(b); i += 2 {
-		size += utf8.RuneLen(min(unit(i), 0x800))
+// EncodingError names the first line of a file that is no text.
+type EncodingError struct {
+	File string // "" if the caller names the file
+	Line int
+	Err  error
+}
+
+func (e *EncodingError) Error() string {
+	if e.File == "" {
+		return fmt.Sprintf("line %d: %v", e.Line, e.Err)
 	}
-	text := make([]byte, 0, size)
-	for i := 0; i+1 < len(b); i += 2 {
-		r := unit(i)
-		if utf16.IsSurrogate(r) && i+3 < len(b) && utf16.IsSurrogate(unit(i+2)) {
-			r = utf16.DecodeRune(r, unit(i+2))
-			i += 2
+	return fmt.Sprintf("%s:%d: %v", e.File, e.Line, e.Err)
+}
+
+// Checked returns a decoded text without the end-of-file mark of DOS, and an *EncodingError if it is no text.
+func Checked(decoded []byte, file string) ([]byte, error) {
+	text, number := bytes.TrimRight(decoded, "\x1a"), 0
+	for line := range bytes.Lines(text) {
+		number++
+		if err := CheckLine(line); err != nil {
+			return text, &EncodingError{file, number, err}
 		}
-		text = utf8.AppendRune(text, r)
 	}
-	return text
+	return text, nil
+}
+
+// UTF8 returns the content of a file, Decoded and Checked.
+func UTF8(b []byte, file string) ([]byte, error) {
+	text := bytes.NewBuffer(make([]byte, 0, len(b)+bytes.MinRead))
+	_, _ = text.ReadFrom(Decoded(bytes.NewReader(b))) // neither the reader nor the decoder can fail
+	return Checked(text.Bytes(), file)
+}
+
+// Text is like UTF8, and makes \n the only line end.
+func Text(b []byte, file string) ([]byte, error) {
+	b, err := UTF8(b, file)
+	if bytes.IndexByte(b, '\r') >= 0 {
+		b = bytes.ReplaceAll(bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
+	}
+	return b, err
+}
+
+// ReadText returns the Text of a file, a pipe or a device.
+func (l Limit) ReadText(path string) ([]byte, error) {
+	b, err := l.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return Text(b, path)
 }

@@ -28,6 +28,15 @@ func Read(path string) ([]byte, error) {
 	return source, err
 }
 
+// Content returns the text of a file as input.Text does. Its error is an *Error.
+func Content(source []byte, file string) ([]byte, error) {
+	text, err := input.Text(source, file)
+	if e, ok := errors.AsType[*input.EncodingError](err); ok {
+		return nil, &Error{File: file, Line: e.Line, Message: e.Err.Error()}
+	}
+	return text, err
+}
+
 func tooLarge(file string) error {
 	return &Error{File: file, Message: input.TooLarge(input.Scenario).Error()}
 }
@@ -36,9 +45,6 @@ func tooLarge(file string) error {
 func checkLimits(source []byte, file string, into reflect.Type) error {
 	if len(source) > int(input.Scenario) {
 		return tooLarge(file)
-	}
-	if before, _, binary := bytes.Cut(source, []byte{0}); binary {
-		return &Error{File: file, Line: 1 + bytes.Count(before, []byte("\n")), Message: "a zero byte: expected a text file in UTF-8"}
 	}
 	tokens := lexer.Tokenize(string(source))
 	if err := cmp.Or(checkNesting(tokens, file), checkKeys(tokens, source, file)); err != nil {
@@ -76,7 +82,9 @@ func ReadFile(path string, into any, check func() (at, message string)) error {
 	if err != nil {
 		return err
 	}
-	source = input.Text(source)
+	if source, err = Content(source, path); err != nil {
+		return err
+	}
 	return Parse(source, path, into, nil, func() error {
 		if at, message := check(); message != "" {
 			return At(source, path, at+": "+message, at)
@@ -88,8 +96,11 @@ func ReadFile(path string, into any, check func() (at, message string)) error {
 // HasKey reports whether a file is a mapping with this key at the top.
 func HasKey(source []byte, file, key string) bool {
 	found := false
-	source = input.Text(source)
 	err := recoverPanic(file, func() error {
+		source, err := Content(source, file)
+		if err != nil {
+			return err
+		}
 		if err := checkLimits(source, file, nil); err != nil {
 			return err
 		}

@@ -65,7 +65,7 @@ func TestReadFile(t *testing.T) {
 		"joined files":      {"name: x\n\ufefflist: [a]", ":2: column 1 has the invisible character U+FEFF"},
 		"in text":           {"name: 5\u00a0s # a:\u00a0b", "read 5\u00a0s"},
 		"not the cause":     {"name: 5\u00a0s # a:\u00a0b\nlost: 1", `:2: unknown field "lost"`},
-		"Latin-1 in a line": {"name: x\nlost: \xe9", `:2: unknown field "lost"`},
+		"Latin-1 in a line": {"name: x\nlost: \xe9", ":2: not UTF-8"},
 	} {
 		if got := readDocument(t, c.text); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s: %.200q, expected %q", name, got, c.want)

@@ -51,7 +51,7 @@ func (r *Result) Open(dir, run string) *Record {
 	if err != nil {
 		return nil
 	}
-	s, err := scenario.Load(filepath.Join(saved.Dir, results.ScenarioFile))
+	s, err := scenario.LoadSaved(filepath.Join(saved.Dir, results.ScenarioFile))
 	if err != nil {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -66,6 +67,7 @@ type Tree struct {
 	folders   map[[2]string][]*manifest // by folder and ecosystem
 	manifests map[string]*manifest
 	problems  map[string]string // by file
+	notText   map[string]error  // by file
 
 	poms      map[string]*pom // by file; nil for a broken one
 	artifacts map[string]string
@@ -76,7 +78,7 @@ type Tree struct {
 
 // New returns the tree for a repository.
 func New(dir fs.FS) *Tree {
-	return &Tree{dir: dir, folders: map[[2]string][]*manifest{}, manifests: map[string]*manifest{}, problems: map[string]string{},
+	return &Tree{dir: dir, folders: map[[2]string][]*manifest{}, manifests: map[string]*manifest{}, problems: map[string]string{}, notText: map[string]error{},
 		poms: map[string]*pom{}, variables: map[string]map[string]string{}, scripts: map[string][]string{}, passages: map[[2]string]string{}}
 }
 
@@ -117,6 +119,14 @@ func (t *Tree) glob(dir, patterns string) (all []string) {
 		all = append(all, files...)
 	}
 	return all
+}
+
+// Err returns an *input.EncodingError for each file that was needed so far, and is no text.
+func (t *Tree) Err() (err error) {
+	for _, file := range slices.Sorted(maps.Keys(t.notText)) {
+		err = errors.Join(err, t.notText[file])
+	}
+	return err
 }
 
 func (t *Tree) load(file string, f *format) *manifest {
@@ -169,17 +179,18 @@ func (t *Tree) text(file string, limit input.Limit) ([]byte, error) {
 	if err != nil {
 		return nil, cause(err)
 	}
-	b = input.Text(b)
+	if b, err = input.Text(b, file); err != nil {
+		t.notText[file] = err
+		return nil, err
+	}
 	conflict := bytes.Index(b, []byte("\n<<<<<<< "))
 	switch {
-	case bytes.IndexByte(b, 0) >= 0:
-		return nil, errors.New("not a text file")
 	case conflict >= 0:
 		return nil, fmt.Errorf("a merge conflict (line %d)", 2+bytes.Count(b[:conflict], []byte("\n")))
 	case bytes.Count(b, []byte("\n")) > maxLines:
 		return nil, fmt.Errorf("more than %d lines", maxLines)
 	}
-	return bytes.ToValidUTF8(b, []byte("?")), nil
+	return b, nil
 }
 
 // cause removes the name of the file from an error.

@@ -4,10 +4,8 @@ package measured
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 
 	"lockchaos/internal/text/input"
 )
@@ -17,26 +15,23 @@ const maxLines = 2*MaxValues + 1000
 
 // lineCheck takes a file piece by piece, and refuses it as early as possible.
 type lineCheck struct {
-	begun, utf16   bool
 	feeds, returns int
 	length         int // of the last line so far
 }
 
 func (c *lineCheck) Write(b []byte) (int, error) {
-	if !c.begun && len(b) > 0 {
-		c.begun, c.utf16 = true, b[0] >= 0xfe
-	}
 	for rest := b; len(rest) > 0; {
 		piece := rest[:min(len(rest), MaxLine+1-c.length)]
 		rest = rest[len(piece):]
+		if before, _, isBinary := bytes.Cut(piece, []byte{0}); isBinary { // it may have no line ends
+			return 0, &input.EncodingError{Line: c.feeds + bytes.Count(before, []byte("\n")) + 1, Err: input.CheckLine(piece)}
+		}
 		c.feeds, c.returns = c.feeds+bytes.Count(piece, []byte("\n")), c.returns+bytes.Count(piece, []byte("\r"))
 		c.length += len(piece)
 		if end := bytes.LastIndexAny(piece, "\r\n"); end >= 0 {
 			c.length = len(piece) - end - 1
 		}
 		switch lines := max(c.feeds, c.returns); {
-		case !c.utf16 && bytes.IndexByte(piece, 0) >= 0:
-			return 0, errors.New("this is no text file: unpack it, or save it as CSV")
 		case c.length > MaxLine:
 			return 0, fmt.Errorf("line %d is longer than %d MiB: expected one time in each line", lines+1, MaxLine>>20)
 		case lines > maxLines:
@@ -46,19 +41,10 @@ func (c *lineCheck) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// readLines checks a stream while it reads it. It checks a regular file first, which needs no memory.
+// readLines checks the decoded text while it reads it.
 func readLines(r io.Reader) ([]byte, error) {
-	f, ok := r.(interface {
-		fs.File
-		io.ReaderAt
-	})
-	if !ok || input.Size(f) == 0 {
-		return input.Times.Read(io.TeeReader(r, &lineCheck{}))
+	if input.Size(r) > int64(input.Times) {
+		return nil, input.TooLarge(input.Times)
 	}
-	if size := input.Size(f); size <= int64(input.Times) {
-		if _, err := io.Copy(&lineCheck{}, io.NewSectionReader(f, 0, size)); err != nil {
-			return nil, err
-		}
-	}
-	return input.Times.Read(f)
+	return input.Times.Read(io.TeeReader(input.Decoded(r), &lineCheck{}))
 }

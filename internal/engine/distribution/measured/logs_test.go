@@ -103,7 +103,7 @@ func TestLimits(t *testing.T) {
 }
 
 func TestLimitsOfFiles(t *testing.T) {
-	for size, want := range map[int64]string{256<<20 + 1: "larger than 256 MiB", 200 << 20: "no text file"} {
+	for size, want := range map[int64]string{256<<20 + 1: "larger than 256 MiB", 200 << 20: "a zero byte"} {
 		f, err := os.Create(filepath.Join(t.TempDir(), "sparse"))
 		if err != nil {
 			t.Fatal(err)

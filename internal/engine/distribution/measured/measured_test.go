@@ -35,7 +35,6 @@ var tables = map[string]struct {
 	"list":             {text: "# times\n487.7ms\n\n1.185s\n0\n2500µs"},
 	"spaces and CR":    {text: "\ufeffduration\r487.7 ms\r1,185 ms\r0 ms\r2.5\u00a0ms\r"},
 	"UTF-16":           {text: "\xff\xfe" + strings.Join(strings.Split("487.7ms\r\n1185ms\r\n0ms\r\n2.5ms", ""), "\x00") + "\x00"},
-	"Windows-1252":     {text: "487.7ms\n1185ms\n0s\n2500\xb5s\n"},
 	"decimal commas":   {text: "487,7 ms\n1.185,0 ms\n0,0 ms\n2,5 ms\n"},
 	"Grafana":          {text: "sep=,\n\"Time\",\"job, all\"\n2026-12-01 10:00:00,\n2026-12-01 10:00:00,487.7 ms\n2026-12-01 10:01:00,1.185 s\n2026-12-01 10:02:00,0 ms\n2026-12-01 10:02:00,2.5 ms\n"},
 	"spreadsheet":      {text: "Jobs 2026;;\n;;\n#;Tag;Dauer (ms)\n1;01.12.2026;487,7\n2;01.12.2026;1.185\n3;01.12.2026;0\n4;01.12.2026;2,5\nTotal;;1675,2\n"},
@@ -89,7 +88,8 @@ func TestNothingIsGuessed(t *testing.T) {
 		"[\n 4.5,\n 5\n]\n": "JSON",
 		"job_id,duration\n71,long\n12,short\n55,short\n": "which column",
 		"4ms\n99999h\n":                     "is not between",
-		"PK\x03\x04\x00":                    "no text file",
+		"PK\x03\x04\x00":                    "line 1: a zero byte",
+		"487.7ms\n2500\xb5s\n":              "line 2: not UTF-8",
 		"x: med=300ms max=2s p(90)=830ms":   "p50=300ms,p90=830ms",
 		"[1s][gc] GC(0) Concurrent 9.5ms\n": "has no pauses",
 	} {
