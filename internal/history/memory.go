@@ -2,7 +2,6 @@ package history
 
 import (
 	"bytes"
-	"encoding/json"
 	"time"
 )
 
@@ -44,7 +43,7 @@ func NewMemoryOn(now func() time.Time, h *History, header Header) *Recorder {
 // Bytes returns the history as a recorder writes it.
 func (h *History) Bytes() []byte {
 	var b bytes.Buffer
-	lines := json.NewEncoder(&b)
+	lines := newEncoder(&b)
 	_ = lines.Encode(h.Header) // a history holds only texts and finite numbers
 	for i := range h.Events {
 		_ = lines.Encode(&h.Events[i])

@@ -3,7 +3,6 @@ package history
 import (
 	"bufio"
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -40,11 +39,12 @@ func short(s string) string {
 // Recorder writes the history of a run. Its methods are safe for concurrent use. It keeps the
 // first write error, which Err and Close return. A run with such an error must not be judged.
 type Recorder struct {
-	mu   sync.Mutex
-	w    *bufio.Writer // nil for NewMemory
-	line bytes.Buffer
-	json *json.Encoder // writes to line
-	keep *History      // if not nil, the recorder also stores all events here
+	mu    sync.Mutex
+	w     *bufio.Writer // nil for NewMemory
+	line  bytes.Buffer
+	json  *encoder // writes to line
+	event Event    // the encoder gets this copy, so that no caller's event moves to the heap
+	keep  *History // if not nil, the recorder also stores all events here
 	// Threads lists the hosts that are threads of one process. A server cannot tell which of them
 	// sent a command. Set it before the first event.
 	Threads []string
@@ -71,8 +71,8 @@ func NewRecorder(w io.Writer, h Header) (*Recorder, error) {
 		w: bufio.NewWriterSize(w, 64<<10), header: h, now: time.Now, start: time.Now(),
 		failed: make(chan struct{}), stop: make(chan struct{}), done: make(chan struct{}),
 	}
-	r.json = json.NewEncoder(&r.line)
-	if err := json.NewEncoder(r.w).Encode(h); err != nil {
+	r.json = newEncoder(&r.line)
+	if err := newEncoder(r.w).Encode(h); err != nil {
 		return nil, err
 	}
 	if err := r.w.Flush(); err != nil {
@@ -109,7 +109,8 @@ func (r *Recorder) Put(e *Event) {
 	e.Owner, e.Code, e.Text = short(e.Owner), short(e.Code), short(e.Text)
 	if r.w != nil {
 		r.line.Reset()
-		r.setErr(r.json.Encode(e))
+		r.event = *e
+		r.setErr(r.json.Encode(&r.event))
 	}
 	r.size += int64(r.line.Len())
 	if r.size > maxSize || r.w != nil && r.seq > maxEvents {
