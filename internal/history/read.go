@@ -2,6 +2,7 @@ package history
 
 import (
 	"bufio"
+	"bytes"
 	"compress/flate"
 	"compress/gzip"
 	"encoding/json"
@@ -180,6 +181,9 @@ func (h *History) parse(line []byte, n int) error {
 	}
 	if n == 1 {
 		return h.parseHeader(line)
+	}
+	if len(bytes.TrimSpace(line)) == 0 { // it hides no event, because events have numbers
+		return nil
 	}
 	var e Event
 	var err error

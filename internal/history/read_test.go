@@ -39,7 +39,6 @@ var broken = []struct{ name, text string }{
 	{"Windows-1252", headLine + "{\"seq\":1,\"t\":0,\"kind\":\"note\",\"text\":\"caf\xe9\"}\n"},
 	{"repeated field", headLine + `{"seq":1,"t":0,"kind":"call","kind":"note"}` + "\n"},
 	{"garbage in the middle", headLine + note(1, 0) + "\x00\xff\xfe\n" + note(2, 0)},
-	{"empty line in the middle", headLine + note(1, 0) + "\n" + note(2, 0)},
 	{"line cut in the middle", headLine + note(1, 0)[:12] + "\n" + note(2, 0)},
 	{"long line", headLine + `{"seq":1,"text":"` + strings.Repeat("é", 500) + "\n"},
 	{"a stray brace", headLine + `{"seq":1,"t":0,"kind":"note"}}` + "\n"},
@@ -92,6 +91,7 @@ func TestEncodings(t *testing.T) {
 	for name, saved := range map[string]string{
 		"byte-order mark": "\ufeff" + text,
 		"UTF-16":          "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00",
+		"empty lines":     headLine + "\r\n" + note(1, 0) + " \n\n",
 		"cut character":   text + `{"seq":2,"t":0,"kind":"note","text":"` + history.Arrow[:2],
 		"zero bytes":      text + "\x00\x00\x00",
 	} {
