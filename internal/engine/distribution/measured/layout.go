@@ -233,12 +233,18 @@ func layoutOf(text string, o Options) (l layout, err error) {
 	for start > 0 && alike(all[start-1], all[start]) {
 		start--
 	}
-	l.first = all[start]
-	for _, r := range all[:start] { // a row without values may follow the header
-		if !absent(r.at(numeric[len(numeric)-1])) {
-			l.header = r
+	last := numeric[len(numeric)-1]
+	for i, r := range all[:start] {
+		if absent(r.at(last)) { // a row without values may follow the header
+			continue
 		}
+		if len(r.cells) > 1 && len(r.cells) == len(l.header.cells) && namesTimes(l.header.at(last)) && !namesTimes(r.at(last)) {
+			start = i // its wrong value must not pass for the header
+			break
+		}
+		l.header = r
 	}
+	l.first = all[start]
 	l.titles, l.step = append(comments(text), titles(all[:start], l.header)...), stepOf(all[start:])
 	l.metric, l.column = l.named("metric_name"), l.named("metric_value")
 	if l.metric < 0 || l.column < 0 {
@@ -327,6 +333,8 @@ func whichColumn(line int, names string, o Options) error {
 }
 
 var durationName = lazy.Compile(`(?i)dura|duré|dauer|elapsed|took|latency|run.?time`)
+
+func namesTimes(cell string) bool { return UnitOf(cell) != "" || durationName.MatchString(cell) }
 
 // isTimeOfDay reports whether a column has values like 10:30:00, and its name does not call them durations.
 func (l layout) isTimeOfDay(c int) bool {

@@ -87,6 +87,7 @@ func TestNothingIsGuessed(t *testing.T) {
 		"{\"ms\": 4.5, \"n\": 1}\n{\"ms\": 5, \"n\": 1}\n":               "JSON",
 		"[\n 4.5,\n 5\n]\n": "JSON",
 		"job_id,duration\n71,long\n12,short\n55,short\n": "which column",
+		"job,took_ms\na,#DIV/0!\nb,4\nc,9\nd,6\n":        "line 2: expected a time",
 		"4ms\n99999h\n":                     "is not between",
 		"PK\x03\x04\x00":                    "line 1: a zero byte",
 		"487.7ms\n2500\xb5s\n":              "line 2: not UTF-8",
