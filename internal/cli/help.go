@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"lockchaos/internal/text/prose"
 )
 
 // helpWidth is the width of all help. The texts have one line for each paragraph or row, and helpText wraps them.
@@ -37,19 +39,13 @@ var rowHead = regexp.MustCompile(`^ +\S.*?  +|^ *`)
 // wrapRow wraps a paragraph, or the last column of a row. It splits a list without spaces only if it fits on no line.
 func wrapRow(line string) string {
 	head := rowHead.FindString(line)
-	rest, room := line[len(head):], max(helpWidth-len(head), 1)
-	var lines []string
-	for len(rest) > room {
-		end := strings.LastIndex(rest[:room+1], " ")
-		if end <= 0 {
-			end = strings.LastIndex(rest[:room], ",") + 1
+	words, room := strings.Fields(line[len(head):]), helpWidth-len(head)
+	for i, word := range words {
+		if len(word) > room {
+			words[i] = strings.ReplaceAll(word, ",", ", ")
 		}
-		if end <= 0 { // a long path stays whole
-			break
-		}
-		lines, rest = append(lines, rest[:end]), strings.TrimLeft(rest[end:], " ")
 	}
-	return head + strings.Join(append(lines, rest), "\n"+strings.Repeat(" ", len(head)))
+	return head + strings.Join(prose.Wrap(strings.Join(words, " "), room), "\n"+strings.Repeat(" ", len(head)))
 }
 
 // wrapExample breaks a command before a flag, in such a way that a shell still reads it as one command.

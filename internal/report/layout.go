@@ -4,6 +4,8 @@ import (
 	"math"
 	"strings"
 	"unicode/utf8"
+
+	"lockchaos/internal/text/prose"
 )
 
 func pad(s string, width int) string {
@@ -39,24 +41,11 @@ func Columns(rows [][]string, width int) string {
 // hanging returns head and text, wrapped at width. All lines except the first are indented. indent is
 // the number of spaces.
 func hanging(width int, head string, indent int, text string) string {
-	var b strings.Builder
-	used := utf8.RuneCountInString(head)
-	b.WriteString(head)
-	for i, word := range strings.Fields(text) {
-		n := utf8.RuneCountInString(word)
-		switch {
-		case i == 0:
-		case used+1+n > width:
-			b.WriteString("\n" + strings.Repeat(" ", indent))
-			used = indent
-		default:
-			b.WriteByte(' ')
-			used++
-		}
-		b.WriteString(word)
-		used += n
+	lines := prose.Wrap(text, width-utf8.RuneCountInString(head))
+	if len(lines) > 1 {
+		lines = append(lines[:1], prose.Wrap(strings.Join(lines[1:], " "), width-indent)...)
 	}
-	return b.String() + "\n"
+	return head + strings.Join(lines, "\n"+strings.Repeat(" ", indent)) + "\n"
 }
 
 // Wrapped wraps lines that are longer than width. It leaves "repeat:" lines whole, so that their

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/prose"
 )
 
 // This file lays out a table for a terminal.
@@ -119,7 +120,7 @@ func (s *screen) columns(g grid, from, to int) {
 			s.prose(indent, r.Label, false, "")
 			continue
 		}
-		labels := append(wrapped(clean.Line(r.Label, longestName), g.labels-len(indent)), "")
+		labels := append(prose.Wrap(clean.Line(r.Label, longestName), g.labels-len(indent)), "")
 		line(indent+labels[0], r.cell)
 		below := func(i int) Cell { return Cell{Text: r.cell(i).Count} }
 		for _, rest := range labels[1:] {

@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/prose"
 )
 
 // screen collects the text for a terminal.
@@ -113,22 +114,10 @@ var unit = lazy.Compile(`(\d) (m?s\b|min\b|%)`)
 func (s *screen) prose(head, text string, hasCode bool, tone Tone) {
 	const glue = "\x00" // a plain text has none
 	glued := spans(text, hasCode, plain, func(code string) string { return "`" + strings.ReplaceAll(code, " ", glue) + "`" })
-	for _, line := range wrapped(unit.ReplaceAllString(glued, "$1"+glue+"$2"), s.width-length(head)) {
+	for _, line := range prose.Wrap(unit.ReplaceAllString(glued, "$1"+glue+"$2"), s.width-length(head)) {
 		s.WriteString(head + s.painted(strings.ReplaceAll(line, glue, " "), tone) + "\n")
 		head = strings.Repeat(" ", length(head))
 	}
-}
-
-// wrapped breaks a text into lines of at most some columns. A longer word stays whole.
-func wrapped(text string, columns int) (lines []string) {
-	for word := range strings.FieldsSeq(text) {
-		if last := len(lines) - 1; last >= 0 && length(lines[last]+" "+word) <= columns {
-			lines[last] += " " + word
-		} else {
-			lines = append(lines, word)
-		}
-	}
-	return lines
 }
 
 func (s *screen) list(l List) {
