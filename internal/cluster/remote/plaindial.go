@@ -34,7 +34,7 @@ func (p Plain) secret() (string, error) {
 		if err != nil {
 			return "", fmt.Errorf("password_file: %w", err)
 		}
-		s := strings.TrimSuffix(strings.TrimSuffix(string(b), "\n"), "\r")
+		s := strings.TrimRight(string(b), "\r\n") // a space may be a part of the password
 		if s == "" {
 			return "", fmt.Errorf("password_file %s: the file is empty", p.PasswordFile)
 		}

@@ -27,7 +27,7 @@ func limited(t *testing.T, s *redistest.Server) Plain {
 		t.Fatal(err)
 	}
 	file := filepath.Join(t.TempDir(), "password")
-	if err := os.WriteFile(file, []byte(testSecret+"\n"), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(testSecret+"\r\n\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return Plain{Server: s.Addr, User: "app", PasswordFile: file}
