@@ -95,20 +95,6 @@ func TestHostThatCannotStart(t *testing.T) {
 	}
 }
 
-// A fault may kill a host while it starts again. That is no sign of protocol 1, in which it would lose its abilities.
-func TestAKnownHostIsNotTakenForAnOldOne(t *testing.T) {
-	t.Parallel()
-	starts := filepath.Join(t.TempDir(), "starts")
-	command := append([]string{"sh", "-c", `echo >>"$0"; test $(wc -l <"$0") = 2 || exec "$@"`, starts}, partCommand("host")...)
-	c := up(t, specWith(cluster.HostSpec{Name: "w1", Command: command}, cluster.HostSpec{Name: "w2", Command: command}))
-	if _, err := c.StartHost(deadline(t), "w1", host.Init{}, func(host.Event) {}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := c.StartHost(deadline(t), "w2", host.Init{}, func(host.Event) {}); err == nil {
-		t.Error("the host has ended during its start, and was started again with protocol 1")
-	}
-}
-
 // If a host ends or fails to start, the error quotes its log.
 func TestHostLastWords(t *testing.T) {
 	t.Parallel()

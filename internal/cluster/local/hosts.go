@@ -60,30 +60,6 @@ func (c *Cluster) StartHost(
 	if init, err = c.InitOf(name, init, false); err != nil {
 		return nil, err
 	}
-	// A user's host on Redis may speak protocol 1. It then sends no password, even if it accepts init.
-	maybeOld := len(spec.Command) > 0 && spec.Command[0] != cluster.Self && c.spec.Nodes[0].Kind == cluster.KindRedis
-	for _, n := range c.spec.Nodes {
-		if maybeOld && n.Name != cluster.Resource && init.Password != "" {
-			c.links[pair{name, n.Name}].LogIn(init.Password)
-		}
-	}
-	h, err := c.initHost(ctx, spec, init, events)
-	if err == nil {
-		c.hasNewHosts.Store(true)
-	}
-	maybeOld = maybeOld && !c.hasNewHosts.Load() // a fault may kill a host that is starting again
-	if _, refused := errors.AsType[*host.Error](err); maybeOld && (refused || errors.Is(err, host.ErrEnded)) {
-		old, errOld := c.initHost(ctx, spec, init.Version1(), events)
-		if errOld == nil {
-			return old, nil
-		}
-	}
-	return h, err
-}
-
-// initHost starts the process of a host and sends it init.
-func (c *Cluster) initHost(ctx context.Context, spec cluster.HostSpec, init host.Init, events func(host.Event)) (host.Host, error) {
-	name := spec.Name
 	spec.Settings = init.Options
 	h, err := c.launch(spec, func(in, out *os.File) host.Host { return c.machine.NewHost(name, in, out, events) })
 	if err != nil {

@@ -26,7 +26,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"lockchaos/internal/cluster"
@@ -40,8 +39,6 @@ import (
 
 // Cluster is a running cluster of child processes.
 type Cluster struct {
-	hasNewHosts atomic.Bool // a host has accepted the current protocol
-
 	machine *Machine
 	spec    cluster.Spec
 	id      string // unique in the Machine

@@ -23,7 +23,6 @@ type conn struct {
 	flows  [directions]*flow
 	sinks  [directions]*sink
 	record *record.Client // nil if no lock is recorded
-	login  login
 
 	// dead means that undelivered bytes must be discarded.
 	dead       atomic.Bool
@@ -106,9 +105,6 @@ func (s source) Read(b []byte) (int, error) {
 	f := s.conn.flows[s.dir]
 	for {
 		n, err := s.from.Read(b)
-		if n = s.conn.logIn(s.dir, b[:n]); n == 0 && err == nil {
-			continue
-		}
 		if s.conn.record != nil {
 			s.note(b[:n], err)
 		}

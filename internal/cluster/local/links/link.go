@@ -44,7 +44,6 @@ type Link struct {
 
 	rules    atomic.Pointer[ruleSet]
 	observer atomic.Pointer[Observer] // nil if no lock is recorded
-	password atomic.Pointer[string]   // see LogIn
 	counts   counts
 	// hasToxics is set if Toxiproxy has a toxic besides the gate, or is about to get one.
 	hasToxics atomic.Bool
