@@ -299,7 +299,11 @@ func TestReleasedHostsRun(t *testing.T) {
 		const file = "examples/hosts/my-lock.yaml"                                          // a busy machine does not lengthen the lease of an external host
 		ttl := "ttl: " + min(stalltest.Lease(2*time.Second), faults.DefaultMost/2).String() // the pause must outlast it
 		write(r.T, filepath.Join(r.dir, file), strings.NewReplacer("ttl: 300ms", ttl, "ttl: 1s", ttl).Replace(r.files()[file]))
-		r.chaos(0, "as expected", "run", file, "--guard", "fence")
+		code, says := 0, "as expected"
+		if r.commit == firstRelease {
+			code, says = results.ExitUsage, "must accept protocol version 2"
+		}
+		r.chaos(code, says, "run", file, "--guard", "fence")
 	})
 }
 

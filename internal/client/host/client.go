@@ -284,11 +284,8 @@ func (c *Client) event(b []byte) error {
 	if err := json.Unmarshal(b, &e); err != nil {
 		return fmt.Errorf("%w: event %s: %w", ErrProtocol, excerpt.Of(b), err)
 	}
-	if e.ofVersion1() {
-		return nil
-	}
 	if !events[e.Event] {
-		return fmt.Errorf("%w: unknown event in %s", ErrProtocol, excerpt.Of(b))
+		return fmt.Errorf("%w: unknown event in %s: send only lost, raised, elected and ended", ErrProtocol, excerpt.Of(b))
 	}
 	if c.events != nil {
 		e.Text = c.redacted(e.Text)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -16,6 +17,7 @@ import (
 
 	"lockchaos/internal/client/host"
 	"lockchaos/internal/cluster"
+	"lockchaos/internal/cluster/local/links"
 	"lockchaos/internal/cluster/local/process"
 	"lockchaos/internal/sys/gate"
 	"lockchaos/internal/text/redact"
@@ -32,11 +34,12 @@ const (
 // hostProc is a started host.
 type hostProc struct {
 	host.Host
-	name string
-	proc *process.Process
-	log  string // path of its log, which contains its standard error
-	from int64  // the offset in the log at which the output of this host begins
-	done chan struct{}
+	name  string
+	proc  *process.Process
+	log   string // path of its log, which contains its standard error
+	from  int64  // the offset in the log at which the output of this host begins
+	done  chan struct{}
+	links []*links.Link // to the nodes
 	// echoes redacts the messages of the host.
 	echoes *strings.Replacer
 	// limitError is set if the host was ended because it exceeded a limit.
@@ -68,7 +71,7 @@ func (c *Cluster) StartHost(
 	init.Echoes = h.echoes
 	reply, err := h.Do(ctx, host.Request{ID: initID, Op: host.OpInit, Init: &init})
 	if err == nil && !reply.OK {
-		err = fmt.Errorf("worker %s rejected init: %w", name, reply.Error)
+		err = host.Rejection(name, reply.Error)
 	}
 	if err != nil {
 		return nil, errors.Join(
@@ -134,6 +137,11 @@ func (c *Cluster) launch(spec cluster.HostSpec, connect func(in, out *os.File) h
 	if err != nil {
 		return nil, fmt.Errorf("%w (in the directory %q)", err, cmp.Or(spec.Dir, "."))
 	}
+	for _, n := range c.spec.Nodes {
+		if link := c.links[pair{spec.Name, n.Name}]; link != nil {
+			h.links = append(h.links, link)
+		}
+	}
 	c.hosts[spec.Name] = h
 	return h, nil
 }
@@ -189,6 +197,9 @@ func (c *Cluster) spawnHost(
 // Do sends a request. If the host has ended, the error contains its exit status.
 func (h *hostProc) Do(ctx context.Context, r host.Request) (host.Reply, error) {
 	reply, err := h.Host.Do(ctx, r)
+	if !reply.OK && slices.ContainsFunc(h.links, (*links.Link).LacksLogin) {
+		return host.Reply{}, fmt.Errorf("worker %s: %w", h.name, host.ErrNoLogin)
+	}
 	if !errors.Is(err, host.ErrEnded) {
 		return reply, h.redacted(err)
 	}

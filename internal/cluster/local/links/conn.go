@@ -105,6 +105,9 @@ func (s source) Read(b []byte) (int, error) {
 	f := s.conn.flows[s.dir]
 	for {
 		n, err := s.from.Read(b)
+		if s.dir == replies && !s.conn.probe {
+			f.link.logins.see(b[:n])
+		}
 		if s.conn.record != nil {
 			s.note(b[:n], err)
 		}

@@ -44,6 +44,7 @@ type Link struct {
 
 	rules    atomic.Pointer[ruleSet]
 	observer atomic.Pointer[Observer] // nil if no lock is recorded
+	logins   logins
 	counts   counts
 	// hasToxics is set if Toxiproxy has a toxic besides the gate, or is about to get one.
 	hasToxics atomic.Bool

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"lockchaos/internal/client/host"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local"
 	"lockchaos/internal/commands/explore/stepping"
@@ -29,7 +30,6 @@ type conn struct {
 	host    *client       // nil for our own connections
 	outer   stepping.Conn // itself, or the sqlConn that it is a part of
 	node    int
-	login   bool // we log in, because the client does not
 	greeted bool
 
 	client, server         *net.TCPConn
@@ -90,17 +90,34 @@ func (c *conn) take(sent []byte) bool {
 		for _, w := range words {
 			command = append(command, string(w))
 		}
-		if !c.greeted && !slices.Contains(command, c.stage.cluster.Password()) {
-			if err := peer.Check(c.client); err != nil {
-				return 0, err
-			}
-			c.login = true
+		if err := c.checkLogin(command); err != nil {
+			return 0, err
 		}
 		c.greeted = true
 		c.post(stepping.Input{Command: command})
 		return length, nil
 	})
 	return !c.requests.Lost()
+}
+
+// checkLogin refuses a stranger, whose commands must not become steps. It ends the search if the adapter
+// sends more than a greeting before its first login.
+func (c *conn) checkLogin(command []string) error {
+	s := c.stage
+	if c.greeted && s.hasLogin {
+		return nil
+	}
+	if slices.Contains(command, s.cluster.Password()) {
+		s.hasLogin = true
+		return nil
+	}
+	if err := peer.Check(c.client); err != nil {
+		return err
+	}
+	if !s.hasLogin && !slices.Contains([]string{"HELLO", "CLIENT"}, strings.ToUpper(command[0])) {
+		s.err = cmp.Or(s.err, fmt.Errorf("%w: %w", stepping.ErrHost, host.ErrNoLogin))
+	}
+	return nil
 }
 
 func (c *conn) readServer() {
@@ -167,7 +184,7 @@ func (s *stage) nextTurn(node int) error { return s.control(node).exchange("PING
 
 func (s *stage) control(node int) *conn {
 	if s.controls[node] == nil {
-		s.controls[node] = &conn{stage: s, node: node, login: true}
+		s.controls[node] = &conn{stage: s, node: node}
 	}
 	return s.controls[node]
 }
@@ -209,7 +226,7 @@ func (c *conn) dial() error {
 	if c.host != nil {
 		c.fromServer = c.stage.watch(c.server, c.host, c.readServer)
 	}
-	if c.login {
+	if c.host == nil {
 		return c.exchange("AUTH", c.stage.cluster.Password())
 	}
 	return nil

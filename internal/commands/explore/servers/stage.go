@@ -42,6 +42,7 @@ type stage struct {
 	buf            []byte
 	err            error
 	closing        bool
+	hasLogin       bool       // a host has sent the password
 	west           bool       // see West
 	operator       *session   // of PostgreSQL; nil before its first use
 	pooled         []*session // see sqlConn.Pool
@@ -161,7 +162,7 @@ func (s *stage) poll(d time.Duration) bool {
 
 func (s *stage) Pace() {}
 
-func (s *stage) Dial(node int) stepping.Conn { return &conn{stage: s, node: node, login: true} }
+func (s *stage) Dial(node int) stepping.Conn { return &conn{stage: s, node: node} }
 
 // Restart restarts the nodes side by side, because leases go on meanwhile.
 func (s *stage) Restart(nodes []int) error {

@@ -187,7 +187,7 @@ func (p *play) hear(in *Input) {
 	case h.booting && in.Reply != nil:
 		h.booting = false
 		if in.Reply.Error != nil {
-			h.bootErr = fmt.Errorf("worker %s rejected init: %w", h.name, in.Reply.Error)
+			h.bootErr = host.Rejection(h.name, in.Reply.Error)
 		} else if in.Reply.Can != nil {
 			p.can = *in.Reply.Can
 		}

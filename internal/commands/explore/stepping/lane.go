@@ -30,7 +30,6 @@ type Lane struct {
 	stage    Stage
 	all      NodeSet
 	can      history.Abilities
-	version1 bool // the host speaks protocol 1
 	named    bool // a command has contained the name of the lock; some libraries send only a digest
 	running  [MaxHosts]bool
 	conns    []*connection // by host, node and age
@@ -289,20 +288,12 @@ func (p *play) programs() (callers, error) {
 	return all[i].callers, nil
 }
 
-// start makes sure that a host runs, with the version of the protocol that it accepts.
+// start makes sure that a host runs.
 func (p *play) start(h *actor) error {
 	if p.running[h.client] {
 		return nil
 	}
-	err := p.boot(h)
-	rejected := err != nil && p.err == nil && !errors.Is(err, errSilent)
-	if rejected && p.subject.System == locks.External && !p.version1 {
-		p.version1 = true
-		if p.boot(h) == nil {
-			return nil
-		}
-	}
-	if err != nil && p.err == nil {
+	if err := p.boot(h); err != nil && p.err == nil {
 		return fmt.Errorf("%w: %w", ErrHost, err)
 	}
 	return p.err
@@ -312,8 +303,6 @@ const (
 	initID    = 1 << 50 // above all other IDs, and exact in JavaScript
 	bootLimit = 45 * time.Second
 )
-
-var errSilent = fmt.Errorf("no reply to init within %s", bootLimit)
 
 // boot starts a host, and serves its commands until it has answered init.
 func (p *play) boot(h *actor) (err error) {
@@ -332,9 +321,6 @@ func (p *play) boot(h *actor) (err error) {
 	if s.Replica {
 		init.Nodes, init.Replica = init.Nodes[:1], init.Nodes[1]
 	}
-	if p.version1 {
-		init = init.Version1()
-	}
 	p.running[h.client], h.booting, h.bootErr = true, true, nil
 	p.stage.Ask(h.index, host.Request{ID: initID, Op: host.OpInit, Init: &init})
 	for began := p.stage.Now(); h.booting && p.err == nil; p.listen(p.tick.length) {
@@ -342,7 +328,7 @@ func (p *play) boot(h *actor) (err error) {
 			p.cuts.active = nil
 		}
 		if p.since(began) > bootLimit {
-			h.booting, h.bootErr = false, errSilent
+			h.booting, h.bootErr = false, fmt.Errorf("no reply to init within %s", bootLimit)
 		}
 	}
 	if h.bootErr != nil {
