@@ -50,14 +50,3 @@ func (c *Condition) Distance() int {
 	}
 	return len(c.Needs)
 }
-
-// migrate derives the need of a condition up to 35e96a05. Its Short was the need, or a TTL.
-func (c *Condition) migrate() {
-	if c == nil || c.Needs != nil {
-		return
-	}
-	c.Needs = []Need{OtherTimes}
-	if need := Need(c.Short); need == Race || need == Overload {
-		c.Needs = []Need{need}
-	}
-}

@@ -15,11 +15,6 @@ type Guard struct {
 	Weak   bool `json:"weak,omitempty"`
 }
 
-// migrate knows the words by which releases up to 35e96a05 marked the weak guard.
-func (g *Guard) migrate() {
-	g.Weak = g.Weak || g.Words == "a fence on writes only" || g.Words == "the textbook fence on writes"
-}
-
 // GuardsByStrength returns the guards with the weak one after the lock alone. In the JSON it is the last, so that the
 // other guards keep their positions.
 func (t *Table) GuardsByStrength() []Guard {
