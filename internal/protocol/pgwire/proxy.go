@@ -5,13 +5,11 @@ package pgwire
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"net"
-	"strconv"
 	"sync"
 	"time"
 
@@ -21,14 +19,9 @@ import (
 
 // Config has the addresses of a Proxy, and the function that creates its sessions.
 type Config struct {
-	// Server is host:port. For a Unix socket, host is its directory.
+	// Server names the server in messages.
 	Server string
-	// TLS encrypts the connections to the server. If TLS is nil, they are not encrypted.
-	TLS *tls.Config
-	// PlainToo allows connections that are not encrypted if the server has no TLS.
-	PlainToo bool
-	// Settings say how to connect to the server. If they are set, Server only names it in messages, and
-	// TLS and PlainToo have no effect.
+	// Settings say how to connect to the server.
 	Settings *pgconn.Config
 	// Admit refuses a client by returning an error. It may be nil.
 	Admit func(client net.Conn) error
@@ -75,12 +68,11 @@ const NoReply = "no reply: the connection ended"
 
 // Proxy accepts clients on its own port.
 type Proxy struct {
-	config           Config
-	network, address string // address of the server
-	listener         net.Listener
-	ctx              context.Context
-	cancel           context.CancelFunc
-	running          sync.WaitGroup
+	config   Config
+	listener net.Listener
+	ctx      context.Context
+	cancel   context.CancelFunc
+	running  sync.WaitGroup
 
 	mu   sync.Mutex
 	open map[net.Conn]bool
@@ -88,23 +80,11 @@ type Proxy struct {
 
 // Open starts a proxy. The proxy connects to the server only when a client connects.
 func Open(config Config) (*Proxy, error) {
-	host, port, err := net.SplitHostPort(config.Server)
+	listener, err := net.Listen("tcp", cmp.Or(config.Listen, "127.0.0.1:0"))
 	if err != nil {
-		return nil, fmt.Errorf("PostgreSQL server %q: %w", config.Server, err)
-	}
-	number, err := strconv.ParseUint(port, 10, 16)
-	if err != nil {
-		return nil, fmt.Errorf("PostgreSQL server %q: port %q is not a number up to 65535", config.Server, port)
-	}
-	if config.TLS != nil && config.TLS.ServerName == "" {
-		config.TLS = config.TLS.Clone()
-		config.TLS.ServerName = host
-	}
-	p := &Proxy{config: config, open: map[net.Conn]bool{}}
-	p.network, p.address = pgconn.NetworkAddress(host, uint16(number))
-	if p.listener, err = net.Listen("tcp", cmp.Or(config.Listen, "127.0.0.1:0")); err != nil {
 		return nil, err
 	}
+	p := &Proxy{config: config, listener: listener, open: map[net.Conn]bool{}}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
 	p.running.Go(p.accept)
 	return p, nil
@@ -175,26 +155,14 @@ func (p *Proxy) serve(client net.Conn) {
 		sendError(client, err)
 		return
 	}
-	var raw net.Conn
-	if p.config.Settings != nil {
-		raw, err = dial(p.ctx, p.config.Settings)
-	} else {
-		raw, err = (&net.Dialer{}).DialContext(p.ctx, p.network, p.address)
-	}
+	server, err := dial(p.ctx, p.config.Settings)
 	if err != nil {
 		sendError(client, fmt.Errorf("the proxy cannot connect to PostgreSQL at %s: %w", p.config.Server, err))
 		return
 	}
-	defer p.closeConn(raw)
-	if !p.register(raw) {
+	defer p.closeConn(server)
+	if !p.register(server) {
 		return
-	}
-	server := raw
-	if p.config.TLS != nil && p.config.Settings == nil {
-		if server, err = p.encrypt(raw); err != nil {
-			sendError(client, fmt.Errorf("the proxy cannot use TLS with PostgreSQL at %s: %w", p.config.Server, err))
-			return
-		}
 	}
 	if _, err := server.Write(startup); err != nil {
 		sendError(client, fmt.Errorf("the proxy lost its connection to PostgreSQL at %s: %w", p.config.Server, err))
@@ -222,7 +190,7 @@ func (p *Proxy) serve(client net.Conn) {
 	c.relay(c.toClient, c.fromServer, c.reply)
 	cancel()
 	_ = client.Close()
-	_ = raw.Close()
+	_ = server.Close()
 	requests.Wait()
 	c.end()
 }
@@ -251,28 +219,6 @@ func readStartup(client net.Conn) (packet []byte, code uint32, err error) {
 			return nil, 0, err
 		}
 	}
-}
-
-func (p *Proxy) encrypt(server net.Conn) (net.Conn, error) {
-	request, err := (&pgproto3.SSLRequest{}).Encode(nil)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := server.Write(request); err != nil {
-		return nil, err
-	}
-	answer := make([]byte, 1)
-	if _, err := io.ReadFull(server, answer); err != nil {
-		return nil, err
-	}
-	switch {
-	case answer[0] == 'N' && p.config.PlainToo:
-		return server, nil
-	case answer[0] != 'S':
-		return nil, errors.New("the server does not accept TLS")
-	}
-	encrypted := tls.Client(server, p.config.TLS)
-	return encrypted, encrypted.HandshakeContext(p.ctx)
 }
 
 // sendError sends a client the reason why it gets no connection.
