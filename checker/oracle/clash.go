@@ -13,9 +13,9 @@ import (
 type HolderCall struct {
 	Worker string
 	Locks  bool
-	// From and To are positions in the history, and At is the time of To.
-	From, To int64
-	At       time.Duration
+	// To is the position of its end in the history, and At is that time.
+	To int64
+	At time.Duration
 	// Step is its place in the longest legal order that Porcupine found, from 1. It is 0 if that order lacks it.
 	Step int
 }
@@ -51,7 +51,7 @@ func illegalCalls(r *facts.Run, permits int, holds []*facts.Interval) (calls []H
 	}
 	for i, op := range ops {
 		hold := op.Input.(*facts.Interval)
-		call := HolderCall{Worker: r.Grants[hold.Grant].Host, Locks: op.Output == locking, From: op.Call, To: op.Return, At: hold.EndT, Step: 1 + slices.Index(longest, i)}
+		call := HolderCall{Worker: r.Grants[hold.Grant].Host, Locks: op.Output == locking, To: op.Return, At: hold.EndT, Step: 1 + slices.Index(longest, i)}
 		if call.Locks {
 			call.At = hold.StartT
 		}

@@ -202,7 +202,7 @@ func (f adviseFlags) measure(ctx context.Context, c advise.Case) (*advise.Answer
 	args := []string{"run", c.Scenario, "--on", f.on, "--guard", strings.Join(c.Guards(), ","), "--trials", fmt.Sprint(f.trials)}
 	repeat := program.Name() + " " + strings.Join(args, " ")
 	if f.lock != "" {
-		args, repeat = append(args, "--lock", f.lock), repeat+" --lock "+runner.Quote(f.lock)
+		args, repeat = append(args, "--lock", f.lock), repeat+" --lock "+program.Quote(f.lock)
 	}
 	if f.on == scenario.Local {
 		fmt.Fprintln(os.Stderr, "Running the case on real servers. This can take a minute.")

@@ -15,7 +15,6 @@ import (
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/odds/pauses"
 	"lockchaos/internal/engine/distribution"
-	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/text/program"
 )
 
@@ -82,7 +81,7 @@ func (f pausesFlags) measure(ctx context.Context, out io.Writer) error {
 	if len(all) < distribution.MinValues {
 		fmt.Fprintf(out, "chaos odds needs at least %d pauses: measure for longer\n", distribution.MinValues)
 	} else {
-		fmt.Fprintf(out, "use: %s odds --pauses %.0f/h,%s …\n", program.Name(), float64(len(all))/took.Hours(), runner.Quote(f.file))
+		fmt.Fprintf(out, "use: %s odds --pauses %.0f/h,%s …\n", program.Name(), float64(len(all))/took.Hours(), program.Quote(f.file))
 	}
 	return context.Cause(ctx)
 }

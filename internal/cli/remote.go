@@ -62,10 +62,10 @@ func (f remoteFlags) check(world string) error {
 func (f remoteFlags) words() string {
 	var words []string
 	if f.cluster != "" {
-		words = program.Typed([]string{"--cluster", runner.Quote(f.cluster)})
+		words = program.Typed([]string{"--cluster", program.Quote(f.cluster)})
 	}
 	for _, n := range f.nodes {
-		words = append(words, "--node "+runner.Quote(n))
+		words = append(words, "--node "+program.Quote(n))
 	}
 	if f.own {
 		words = append(words, "--"+call.OwnFlag)

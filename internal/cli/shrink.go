@@ -170,7 +170,7 @@ func (s *shrinking) save(f runner.Shrunk, cut bool) error {
 	if err := results.SaveBytes(s.saved.Dir, hostcmd.ShrunkFile, small.Source); err != nil {
 		return exit.Harness(err)
 	}
-	fmt.Fprintf(s.out, "repeat: %s run %s --on sim --seed %d\n", program.Name(), runner.Quote(filepath.Join(s.saved.Dir, hostcmd.ShrunkFile)), f.Seed)
+	fmt.Fprintf(s.out, "repeat: %s run %s --on sim --seed %d\n", program.Name(), program.Quote(filepath.Join(s.saved.Dir, hostcmd.ShrunkFile)), f.Seed)
 	return nil
 }
 

@@ -146,7 +146,7 @@ func (f *versusFlags) plan(checkHost func(command []string) error) (*versus.Comp
 	o.World, o.Command, o.CheckHost = f.on, program.Name(), checkHost
 	for _, word := range program.Typed(os.Args[1:]) {
 		if !strings.HasPrefix(word, "--"+call.IntoFlag+"=") {
-			o.Command += " " + runner.Quote(word)
+			o.Command += " " + program.Quote(word)
 		}
 	}
 	return versus.Plan(*o)

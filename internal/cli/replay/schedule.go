@@ -54,7 +54,7 @@ func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 	progress := report.NewStatus(r.Out, live, width)
 	o := explore.Options{Lock: r.Lock, Place: hostcmd.Place(ctx), Progress: progress.Show}
 	o.CheckHost = func(command []string) error { return r.Prepare(ctx, command, run.Manifest.HostFolder(run.Dir)) }
-	now, err := explore.Recheck(ctx, run, o)
+	now, err := explore.Replay(ctx, run, o)
 	progress.Clear()
 	if err != nil {
 		return exit.Harness(err)

@@ -155,11 +155,8 @@ func (s *server) trend(w http.ResponseWriter, r *http.Request) {
 	show(w, http.StatusOK, "trend.tmpl", p)
 }
 
-// Trend writes a page with the results of all suites below a directory over time. The page needs no
-// server. Its links work if it is saved in that directory.
-func Trend(w io.Writer, root string) error { return TrendFrom(w, root, root) }
-
-// TrendFrom is like Trend for a page that is saved in the directory base.
+// TrendFrom writes a page with the results of all suites below a directory over time. The page needs no
+// server. Its links work if it is saved in the directory base.
 func TrendFrom(w io.Writer, root, base string) error {
 	from, errFrom := filepath.Abs(base)
 	to, errTo := filepath.Abs(root)

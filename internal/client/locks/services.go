@@ -7,18 +7,10 @@ import (
 	"lockchaos/internal/client/locks/clients"
 )
 
-// constructors maps the name of a system to the constructor of its client, if that needs a large
-// library. Separate packages add them, so that a program without them stays small. Ours use internal/clients.
-var constructors = map[string]func(Config) (Locker, error){}
-
-// AddClient adds the client of a system. Call it in an init function.
-func AddClient(system string, open func(Config) (Locker, error)) { constructors[system] = open }
-
+// client returns the constructor of a client that needs a large library. Separate packages add such clients, so that a
+// program without them stays small.
 func client(system string) func(Config) (Locker, error) {
 	return func(c Config) (Locker, error) {
-		if open, ok := constructors[system]; ok {
-			return open(c)
-		}
 		open, ok := clients.Open[system]
 		if !ok {
 			return nil, fmt.Errorf("this program was built without the client of %s", system)

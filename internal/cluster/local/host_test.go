@@ -136,11 +136,11 @@ func TestReason(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got := process.Reason(path, 4); got != want {
+		if got := process.Reason(path, 4, strings.NewReplacer()); got != want {
 			t.Errorf("%.20q: %q, want %q", text, got, want)
 		}
 	}
-	if got := process.Reason(path+"x", 0); got != "" {
+	if got := process.Reason(path+"x", 0, strings.NewReplacer()); got != "" {
 		t.Errorf("of no file: %q", got)
 	}
 }

@@ -227,7 +227,7 @@ func (h *hostProc) withEnd(err error) error {
 	if end == "" || err == nil {
 		return err
 	}
-	if line := process.RedactedReason(h.log, h.from, h.echoes); line != "" && !strings.Contains(end, "killed") {
+	if line := process.Reason(h.log, h.from, h.echoes); line != "" && !strings.Contains(end, "killed") {
 		end += fmt.Sprintf("; its log says: %q", line)
 	}
 	return fmt.Errorf("%w (%s)", err, end)

@@ -60,7 +60,7 @@ func (p *PipedHost) NewInLog() string {
 		return ""
 	}
 	p.read = info.Size()
-	return process.RedactedReason(p.proc.log, from, p.proc.echoes)
+	return process.Reason(p.proc.log, from, p.proc.echoes)
 }
 
 // Echoes returns the value for host.Init.Echoes.

@@ -171,16 +171,10 @@ func execReply(orders []Order) func(replies [][]byte) ([]byte, error) {
 }
 
 // size returns the number of replies to the looks and the command.
-func (o *Order) size() int {
-	n := 2*o.commandsPerSide() + 1
-	if len(o.First) > 0 {
-		n++
-	}
-	return n
-}
+func (o *Order) size() int { return 2*o.commandsPerSide() + 1 }
 
 // ownIndex returns the index of the reply to the client's command.
-func (o *Order) ownIndex() int { return o.size() - 1 - o.commandsPerSide() }
+func (o *Order) ownIndex() int { return o.commandsPerSide() }
 
 // reply returns the client's reply. done has the replies to the looks and the command.
 func (o *Order) reply(done [][]byte) ([]byte, error) {

@@ -186,9 +186,6 @@ func (r *requests) wrap(out, raw []byte, order *Order, atomic bool) []byte {
 		combine = o.accepted
 	}
 	out = o.appendLooks(out)
-	if len(o.First) > 0 {
-		out = resp.Append(out, o.First...)
-	}
 	out = o.appendLooks(append(out, raw...))
 	if atomic {
 		out = append(out, "*1\r\n$4\r\nEXEC\r\n"...)

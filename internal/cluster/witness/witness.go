@@ -25,13 +25,11 @@ type Order struct {
 	Keys []string
 	// FieldTTLs makes the looks also read the TTLs of hash fields. See HasFieldTTLs.
 	FieldTTLs bool
-	// First is a command that runs between the first look and the client's own command.
-	First []string
 	// Send replaces the client's command.
 	Send []string
 	// Done gets the looks and the server's reply, and returns the client's reply. If Done fails,
 	// the connection ends. If the server did not run the client's own transaction, Done gets the
-	// reply to EXEC, but only for commands without Keys and First.
+	// reply to EXEC, but only for commands without Keys.
 	Done func(before, after []Look, reply []byte) ([]byte, error)
 	// Then is a command that runs after the client's command. Its reply is dropped.
 	Then []string
@@ -47,7 +45,7 @@ type Around struct {
 	Done func(before, after, reply []byte) ([]byte, error)
 }
 
-func (o *Order) wrapped() bool { return len(o.Keys) > 0 || len(o.First) > 0 || o.Around != nil }
+func (o *Order) wrapped() bool { return len(o.Keys) > 0 || o.Around != nil }
 
 // conn is a connection to a server that wraps the commands.
 type conn struct {

@@ -35,7 +35,7 @@ type Replayed struct {
 	RealTime string
 	// Runs counts the runs of the saved schedule. A client with random pauses shows its bug only in some.
 	Runs int
-	// Near counts the schedules that Recheck has tried around the saved one. If one of them shows the saved
+	// Near counts the schedules that Replay has tried around the saved one. If one of them shows the saved
 	// bug, the fields above describe it.
 	Near int
 	// Others names the other causes that these schedules show.
@@ -43,17 +43,9 @@ type Replayed struct {
 }
 
 // Replay runs the schedule of a run that Result.Save has written. Its errors are like those of Search.
-func Replay(ctx context.Context, run *results.Saved, where Place) (*Replayed, error) {
-	return replay(ctx, run, Options{Place: where}, false)
-}
-
-// Recheck is Replay for a lock that may have changed. It uses Lock, Progress and Place of the options. If the
+// The lock may have changed. It uses Lock, Progress and Place of the options. If the
 // saved bug does not show on o.Lock, or if the commands have changed, it searches near the schedule.
-func Recheck(ctx context.Context, run *results.Saved, o Options) (*Replayed, error) {
-	return replay(ctx, run, o, true)
-}
-
-func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) (*Replayed, error) {
+func Replay(ctx context.Context, run *results.Saved, o Options) (*Replayed, error) {
 	saved := savedBug{run.Manifest.Search}
 	subject, job, err := scheduleOn(run, o.Lock)
 	if err != nil {
@@ -81,7 +73,7 @@ func replay(ctx context.Context, run *results.Saved, o Options, maySearch bool) 
 		return nil, err
 	}
 	stillFails := r.Doubt == "" && r.Bug != nil && saved.resembles(r)
-	if !maySearch || saved.Finding == "" || stillFails || o.Lock == "" && !r.Diverged {
+	if saved.Finding == "" || stillFails || o.Lock == "" && !r.Diverged {
 		return r, nil
 	}
 	if o.Progress != nil {

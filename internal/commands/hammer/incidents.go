@@ -111,18 +111,6 @@ func IncidentsIn(h *history.History, s *scenario.Scenario) ([]results.Incident, 
 	return v.Incidents, nil
 }
 
-// Incidents is like IncidentsIn. Without the scenario, it can differ from the call.
-func Incidents(h *history.History) ([]results.Incident, error) { return IncidentsIn(h, nil) }
-
-// Lacks is like Verdict.Lacks. Without the scenario, it can differ from the call.
-func Lacks(h *history.History, kind string) (string, error) {
-	v, err := Judge(h, nil)
-	if err != nil {
-		return "", err
-	}
-	return v.Lacks(kind), nil
-}
-
 func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 	for _, m := range counts.Mistakes {
 		all = append(all, results.Incident{Kind: m.Name, Story: m.Words + ".", From: m.From, To: m.To})

@@ -46,7 +46,7 @@ func checkEvidence(t *testing.T, c *Call, dir string) {
 			if e.Fewest != nil && len(s.Faults) != *e.Fewest { // the history may end before the last of them
 				t.Errorf("%s has %d faults, not %d", e.Run, len(s.Faults), *e.Fewest)
 			}
-			found, err := Incidents(h)
+			found, err := IncidentsIn(h, s)
 			if !slices.ContainsFunc(found, func(x results.Incident) bool { return x.Kind == e.Kind }) {
 				t.Errorf("%s lacks %s: %v, %v", e.Run, e.Kind, found, err)
 			}

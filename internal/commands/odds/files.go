@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/engine/distribution"
 	"lockchaos/internal/engine/distribution/measured"
 	"lockchaos/internal/engine/distribution/measured/histogram"
+	"lockchaos/internal/text/duration"
 )
 
 // Reading says what a file of measured times contained. Its times are in seconds.
@@ -115,7 +116,7 @@ func splitPauses(text string) (rate, length string) {
 var errNoRate = errors.New("expected a rate and a length, as in 6/h,p50=80ms,p99=4s or 6/h,pauses.txt. Only the log of one program, with timestamps, needs no rate")
 
 func (q *Question) pauses(text string, o measured.Options) (err error) {
-	if _, err := distribution.ParseRate(text); err == nil {
+	if _, err := duration.ParseRate(text); err == nil {
 		return errNoRate
 	}
 	rate, length := splitPauses(text)
@@ -123,7 +124,7 @@ func (q *Question) pauses(text string, o measured.Options) (err error) {
 		return err
 	}
 	if rate != "" {
-		q.PauseRate, err = distribution.ParseRate(rate)
+		q.PauseRate, err = duration.ParseRate(rate)
 	} else if q.PauseRate == 0 {
 		err = errNoRate
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/engine/distribution"
+	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/nearest"
 )
 
@@ -66,11 +66,11 @@ func (i Input) Question() (Question, error) {
 		into        func(string) error
 	}{
 		{"work", i.Work, func(s string) (err error) { q.Work, _, err = q.times("work", s, work); return }},
-		{"rate", i.Rate, func(s string) (err error) { q.Rate, err = distribution.ParseRate(s); return }},
+		{"rate", i.Rate, func(s string) (err error) { q.Rate, err = duration.ParseRate(s); return }},
 		{"pauses", i.Pauses, func(s string) error { return q.pauses(s, pauses) }},
-		{"restarts", i.Restarts, func(s string) (err error) { q.Restarts, err = distribution.ParseRate(s); return }},
-		{"failovers", i.Failovers, func(s string) (err error) { q.Failovers, err = distribution.ParseRate(s); return }},
-		{"target", i.Target, func(s string) (err error) { q.Target, err = distribution.ParseRate(s); return }},
+		{"restarts", i.Restarts, func(s string) (err error) { q.Restarts, err = duration.ParseRate(s); return }},
+		{"failovers", i.Failovers, func(s string) (err error) { q.Failovers, err = duration.ParseRate(s); return }},
+		{"target", i.Target, func(s string) (err error) { q.Target, err = duration.ParseRate(s); return }},
 		{"precision", i.Precision, func(s string) (err error) { q.Precision, err = parsePercentage(s); return }},
 	} {
 		if read.value == "" {

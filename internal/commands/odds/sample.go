@@ -29,11 +29,10 @@ type Odds struct {
 	Lease, Restart, Failover float64
 }
 
-// Limit is the reason why jobs wait longer and longer.
+// Limit is the reason why jobs wait longer and longer. It is "" if they do not.
 type Limit string
 
 const (
-	Unlimited Limit = ""
 	ByLock    Limit = "lock"
 	ByWorkers Limit = "workers" // the odds are then upper bounds
 )

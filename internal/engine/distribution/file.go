@@ -5,10 +5,7 @@ package distribution
 import (
 	"errors"
 	"fmt"
-	"io"
-	"math"
 	"os"
-	"time"
 
 	"lockchaos/internal/engine/distribution/measured"
 )
@@ -37,21 +34,4 @@ func file(path string) (Law, error) {
 		return Law{}, err
 	}
 	return Of(t)
-}
-
-// Read reads a list or a table of times with units. It skips empty lines and lines that start with #.
-func Read(r io.Reader) ([]time.Duration, error) {
-	text, err := measured.Text(r)
-	if err != nil {
-		return nil, err
-	}
-	t, err := measured.Parse(text, measured.Options{})
-	if err != nil {
-		return nil, err
-	}
-	var values []time.Duration
-	for _, v := range t.Values {
-		values = append(values, time.Duration(math.Round(v*float64(time.Second))))
-	}
-	return values, nil
 }

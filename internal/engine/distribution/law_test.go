@@ -89,14 +89,3 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
-
-func TestParseRate(t *testing.T) {
-	if r, err := ParseRate("6/h"); err != nil || math.Abs(r-6./3600) > 1e-12 {
-		t.Error(r, err)
-	}
-	for _, s := range []string{"", "6", "6/x", "-1/s", "0/s", "NaN/s", "Inf/s"} {
-		if _, err := ParseRate(s); err == nil {
-			t.Errorf("%q is accepted", s)
-		}
-	}
-}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"lockchaos/internal/engine/distribution/measured"
-	"lockchaos/internal/text/duration"
 )
 
 // Forms lists what Parse accepts, for errors.
@@ -108,6 +107,3 @@ func IsFile(text string) bool {
 	quantiles := strings.Contains(name, "=") && !strings.Contains(name, "/")
 	return err != nil && !quantiles && !slices.Contains([]string{"lognormal", "weibull", "exponential", "uniform"}, name)
 }
-
-// ParseRate reads a rate like 6/h and returns it per second.
-func ParseRate(text string) (float64, error) { return duration.ParseRate(text) }

@@ -211,9 +211,6 @@ func Runs(path string) ([]string, error) {
 	return dirs, nil
 }
 
-// Sweeps finds the directories of saved sweeps at or below path, in order. There may be none.
-func Sweeps(path string) ([]string, error) { return dirsWith(path, SweepFile) }
-
 // dirsWith finds the directories at or below path that contain a file of this name.
 func dirsWith(path, name string) ([]string, error) {
 	var dirs []string

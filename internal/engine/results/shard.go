@@ -3,7 +3,6 @@ package results
 import (
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -237,12 +236,4 @@ func runAt(all []PlannedRun, i int) string {
 		return "none"
 	}
 	return all[i].Key.String()
-}
-
-// Canary returns the canary of the plan, or nil.
-func (p *Plan) Canary() *PlannedRun {
-	if i := slices.IndexFunc(p.Runs, func(r PlannedRun) bool { return r.Canary }); i >= 0 {
-		return &p.Runs[i]
-	}
-	return nil
 }

@@ -405,12 +405,12 @@ func repeat(s *scenario.Scenario, world, guard string, seed int64) string {
 	if !strings.HasPrefix(s.File, scenario.CataloguePrefix) {
 		name = s.File
 	}
-	cmd := fmt.Sprintf("%s run %s --on %s --guard %s", program.Name(), Quote(name), world, guard)
+	cmd := fmt.Sprintf("%s run %s --on %s --guard %s", program.Name(), program.Quote(name), world, guard)
 	if seed != DefaultSeed {
 		cmd += fmt.Sprintf(" --seed %d", seed)
 	}
 	if s.ReplacementLock != "" {
-		cmd += " --lock " + Quote(s.ReplacementLock)
+		cmd += " --lock " + program.Quote(s.ReplacementLock)
 	}
 	return cmd
 }
@@ -425,6 +425,3 @@ func ScenarioOfCommand(cmd string) string {
 	}
 	return words[2]
 }
-
-// Quote makes a word safe for a shell.
-func Quote(s string) string { return program.Quote(s) }

@@ -14,11 +14,11 @@ import (
 // Course is a stack of panels over one axis of time, with bands behind them. The names of the bands and of the stops
 // stand above the panels, so that they cover nothing. Its times are seconds.
 type Course struct {
-	Title, Remark string
-	Width         float64
-	From, To      float64
-	Bands         []Span // Colour is a number from 0 to 15
-	Panels        []Panel
+	Title    string
+	Width    float64
+	From, To float64
+	Bands    []Span // Colour is a number from 0 to 15
+	Panels   []Panel
 }
 
 // Panel is one part of a course. Without a range of values, it is a lane with its name on the left.
@@ -26,21 +26,12 @@ type Panel struct {
 	Name        string
 	Height      float64
 	Least, Most float64
-	// IsTime puts the values, which are then seconds, on a logarithmic scale.
-	IsTime bool
 	// Curves have one colour. A point whose value is NaN interrupts its curve.
 	Curves []Curve
 	Bars   []Span // Colour is 0, or 1 for harm
 	// Rings mark harm, and Crosses refusals. Each is a time and a value. Stops are named lines across a lane.
 	Rings, Crosses [][2]float64
 	Stops          []Span
-	Labels         []Label
-}
-
-// Label is a word above a point of a panel.
-type Label struct {
-	Text        string
-	Time, Value float64
 }
 
 // Span is a named period.
@@ -78,18 +69,9 @@ const (
 // SVG returns the course as an element of a page.
 func (k Course) SVG() string {
 	c := &canvas{}
-	c.begin(k.Width, k.height(), k.Title+" "+k.Remark)
+	c.begin(k.Width, k.height(), k.Title)
 	k.draw(c)
 	return c.String() + "</svg>\n"
-}
-
-// Legend returns the colours of bands with their names, as an element of a page.
-func Legend(bands []Span, width float64) string {
-	inner := &canvas{}
-	tall := inner.legend(bands, 0, width)
-	c := &canvas{}
-	c.begin(width, tall, "the colours of the faults")
-	return c.String() + inner.String() + "</svg>\n"
 }
 
 // Sheet returns a complete SVG file, with courses side by side, a line of explanation and the legend.
@@ -193,7 +175,7 @@ func (k Course) shortened(name string) string {
 // top returns the room above the panels.
 func (k Course) top() float64 {
 	_, rows := k.labels()
-	if k.Title+k.Remark == "" {
+	if k.Title == "" {
 		return labelTall * float64(rows)
 	}
 	return titleTall + labelTall*float64(rows)
@@ -222,7 +204,6 @@ func share(v, least, most float64) float64 {
 func (k Course) draw(c *canvas) {
 	top, bottom := k.top(), k.height()-timesTall
 	c.text(courseLeft, 16, "name", k.Title)
-	c.text(k.x(k.To), 16, "end", k.Remark)
 	k.drawBands(c, top, bottom)
 	unit, name := 1.0, "s"
 	if k.To > (10 * time.Minute).Seconds() {
@@ -268,25 +249,8 @@ func roundValues(least, most float64, n int, finest float64) (all []float64) {
 	return all
 }
 
-func (p Panel) ticks() (all []Tick) {
-	if !p.IsTime {
-		for _, v := range roundValues(p.Least, p.Most, max(2, int(p.Height/30)), 1) {
-			all = append(all, Tick{v, number(v, 0)})
-		}
-		return all
-	}
-	for e := math.Ceil(math.Log10(p.Least)); e <= math.Log10(p.Most) && len(all) < 12; e++ {
-		label := Time(time.Duration(math.Pow(10, e+9)))
-		all = append(all, Tick{math.Pow(10, e), strings.Replace(label, "000 ms", " s", 1)})
-	}
-	return all
-}
-
 func (k Course) drawPanel(c *canvas, p Panel, top float64) {
 	y := func(v float64) float64 {
-		if p.IsTime {
-			return top + p.Height*(1-share(math.Log(v), math.Log(p.Least), math.Log(p.Most)))
-		}
 		return top + p.Height*(1-share(v, p.Least, p.Most))
 	}
 	rule := func(at float64) {
@@ -296,9 +260,9 @@ func (k Course) drawPanel(c *canvas, p Panel, top float64) {
 	if p.isLane() {
 		c.text(courseLeft-8, top+p.Height-5, "end", p.Name)
 	} else {
-		for _, t := range p.ticks() {
-			rule(y(t.At))
-			c.text(courseLeft-5, y(t.At)+3.5, "mute end", t.Label)
+		for _, v := range roundValues(p.Least, p.Most, max(2, int(p.Height/30)), 1) {
+			rule(y(v))
+			c.text(courseLeft-5, y(v)+3.5, "mute end", number(v, 0))
 		}
 		c.text(2, top-9, "halo", p.Name)
 	}
@@ -313,14 +277,6 @@ func (k Course) drawPanel(c *canvas, p Panel, top float64) {
 	}
 	for _, m := range p.Crosses {
 		c.tag("path", "d", fmt.Sprintf("M%s %sl7 7m0-7l-7 7", px(k.x(m[0])-3.5), px(y(m[1])-7)), "class", "refusal")
-	}
-	var taken [2]float64 // the right end of the last label in each of two lines
-	for _, l := range p.Labels {
-		x, half := k.x(l.Time), textWidth(l.Text)/2
-		if line := slices.IndexFunc(taken[:], func(end float64) bool { return end <= x-half }); line >= 0 {
-			taken[line] = x + half
-			c.text(x, max(y(l.Value)-10, top+21)-12*float64(line), "halo mid", l.Text)
-		}
 	}
 }
 

@@ -54,7 +54,7 @@ func TestParseRate(t *testing.T) {
 			t.Errorf("%q: %g a year (%v), expected %g", text, got*year.Seconds(), err, inAYear)
 		}
 	}
-	for _, text := range []string{"2/m", "2/M", "1,000/day", "0/s", "2/", "/s"} {
+	for _, text := range []string{"2/m", "2/M", "1,000/day", "0/s", "2/", "/s", "", "6", "6/x", "-1/s", "NaN/s", "Inf/s"} {
 		if got, err := ParseRate(text); err == nil {
 			t.Errorf("%q is read as %g", text, got)
 		}

@@ -20,7 +20,6 @@ import (
 // Forwarder listens on an address of this machine and forwards connections to a server elsewhere.
 // So links, probes and clients need not know how to reach the server.
 type Forwarder struct {
-	node     string
 	listener net.Listener
 	Server   Server
 	login    wire.Login
@@ -43,7 +42,7 @@ func Open(node string, server Server, as wire.Login) (*Forwarder, error) {
 	if err != nil {
 		return nil, fmt.Errorf("node %s: cannot listen on a free port of 127.0.0.1 for connections to it: %w", node, err)
 	}
-	f := &Forwarder{node: node, listener: ln, Server: server, login: as}
+	f := &Forwarder{listener: ln, Server: server, login: as}
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.wg.Go(f.serve)
 	return f, nil

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"lockchaos/internal/commands/versus/result"
-	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
 )
@@ -51,7 +50,7 @@ func call(t *result.Table, command string, columns []string) string {
 	w := csv.NewWriter(&locks)          // as the flag reads them
 	_ = w.WriteAll([][]string{columns}) // a Builder takes everything
 	s, usual := t.Settings, result.Defaults()
-	text := fmt.Sprintf("%s %s --locks %s --ttl %s", program.Name(), command, runner.Quote(strings.TrimSpace(locks.String())), s.TTL)
+	text := fmt.Sprintf("%s %s --locks %s --ttl %s", program.Name(), command, program.Quote(strings.TrimSpace(locks.String())), s.TTL)
 	if s.Persistence != "" {
 		text += " --persistence " + s.Persistence
 	}
