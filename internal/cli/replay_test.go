@@ -1,12 +1,14 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/history"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -66,4 +68,14 @@ func TestReplayWithoutAName(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "mine.yaml")
 	write(t, file, "lock: {system: single, ttl: 300ms}\nhosts: 2\nworkload: {kind: counter, rounds: 2}\nguards: [none]\nexpect: {none: {outcome: safe}}\n")
 	command(t, "replay", savedRunOf(t, file, "none")).expect(t, results.ExitExpected, "replayed mine in the simulation (--guard none", "the history is identical")
+}
+
+func TestReplayOfAnOlderModelIsInconclusiveIfTheOutcomeDiffers(t *testing.T) {
+	t.Parallel()
+	dir := savedRunOf(t, "single/pause-after-acquire", "none")
+	unpack(t, dir)
+	edit(t, dir, results.HistoryFile, strings.NewReplacer(fmt.Sprintf(`"model":%d`, history.NewestModel), `"model":1`).Replace)
+	command(t, "replay", dir).expect(t, results.ExitExpected, "an older simulation made this run", "the outcome is the same")
+	edit(t, dir, results.VerdictFile, strings.NewReplacer(`"outcome": "violated"`, `"outcome": "safe"`).Replace)
+	command(t, "replay", dir).expect(t, results.ExitInconclusive, "model 1 of the simulation made the saved run")
 }

@@ -93,6 +93,22 @@ func (r released) chaos(code int, says string, args ...string) []byte {
 	return c.out.Bytes()
 }
 
+// replays checks that a simulated run keeps its history, or its outcome if its model is older than today's.
+func (r released) replays(path string) {
+	r.Helper()
+	r.chaos(0, "in the simulation", "replay", path)
+}
+
+// replaysByChance is for a run whose outcome depends on the timings of its seed, which differ in each model.
+func (r released) replaysByChance(path string) {
+	r.Helper()
+	c := command(r.T, "replay", path)
+	c.cmd.Dir = r.dir
+	if code := c.run(r.T); code != 0 && (code != results.ExitInconclusive || !strings.Contains(c.errOut.String(), "has another outcome")) {
+		r.Errorf("replay %s: exit code %d\n%s%s", path, code, c.out.String(), c.errOut.String())
+	}
+}
+
 func (r released) files() map[string]string {
 	all := map[string]string{}
 	fs.WalkDir(os.DirFS(r.dir), ".", func(path string, _ fs.DirEntry, _ error) error {
@@ -175,12 +191,8 @@ func TestReleasedScenariosHold(t *testing.T) {
 
 func TestReleasedRunsReplay(t *testing.T) {
 	eachRelease(t, func(r released) {
-		says := "the history is identical"
-		if r.commit == firstRelease {
-			says = "the bytes are not compared"
-		}
 		for _, dir := range r.glob("sim/*/*/none/t1") {
-			r.chaos(0, says, "replay", dir)
+			r.replays(dir)
 		}
 	})
 }
@@ -343,7 +355,7 @@ func TestReleasedVersusOpens(t *testing.T) {
 		opensAs[results.Summary](r, "*/*/"+results.SummaryFile)
 		r.chaos(0, "Can two clients have the lock?", "report", "versus")
 		for _, dir := range r.glob("versus/*/*/*/t1") {
-			r.chaos(0, "the history is identical", "replay", dir)
+			r.replays(dir)
 		}
 	})
 }
@@ -358,7 +370,7 @@ func TestReleasedVersusComparesWithToday(t *testing.T) {
 			r.chaos(0, "", "compare", folder+"/latest", "today/latest", "--fail-on", "new")
 		}
 		for _, dir := range r.glob("versus-settings/*/*/*/t1") {
-			r.chaos(0, "the history is identical", "replay", dir)
+			r.replays(dir)
 		}
 	})
 }
@@ -401,7 +413,7 @@ func TestReleasedFailureFilesOpen(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	testtier.Needs(t, testtier.Redis, testtier.Python)
 	eachReleaseExcept(t, beforeNights, func(r released) {
-		r.chaos(0, "the history is identical", "replay", "failures/scenario.zip")
+		r.replays("failures/scenario.zip")
 		r.chaos(0, "cause: foreign-release-in-release", "replay", "failures/schedule.zip")
 		r.chaos(0, "The bug is gone on single", "replay", "failures/schedule.zip", "--lock", "single")
 		r.chaos(results.ExitUsage, "locks/plain.py", "replay", "failures/host.zip")

@@ -53,7 +53,7 @@ func TestReleasedHammersReplay(t *testing.T) {
 	eachArchive(t, withHammers, beforeHammers, func(r released) {
 		saved := append(r.glob("hammer/*/*/*/t1"), r.glob("hammer-nights/*/hammer.*/*/*/t1")...)
 		for _, path := range append(saved, "failures/hammer.zip") {
-			r.chaos(0, "the history is identical", "replay", path)
+			r.replays(path)
 		}
 	})
 }
@@ -79,11 +79,11 @@ func TestACorrectedHammerRaisesNoAlarm(t *testing.T) {
 		r.chaos(0, "back in 3", "hammer", "--on", "sim", "--locks", "sentinel:stock", "--faults", "crash", "--ttl", "20s",
 			"--workers", "2", "--work", "200ms", "--rest", "1s", "--results", "today")
 		r.chaos(0, "", "compare", "hammer-lease/latest", "today/latest", "--fail-on", "new")
-		r.chaos(0, "the history is identical", "replay", r.glob("hammer-sessions/*/*/*/t1")[0])
+		r.replays(r.glob("hammer-sessions/*/*/*/t1")[0])
 	})
 }
 
-// The hardened Redlock of bbae69f9 has the option clean_up, and its Sentinels follow the first model of the simulation.
+// The hardened Redlock of bbae69f9 has the option clean_up.
 func TestReleasedRandomAndHardenedHammersReplay(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	eachArchive(t, []string{"hammers/bbae69f9.tar.gz"}, nil, func(r released) {
@@ -91,7 +91,7 @@ func TestReleasedRandomAndHardenedHammersReplay(t *testing.T) {
 		r.printsEachFormat("hammer-hardened")
 		for _, pattern := range []string{"hammer-random/*/*/*/t*", "hammer-hardened/*/*/*/t*", "failures/s*.zip"} {
 			for _, path := range r.glob(pattern) {
-				r.chaos(0, "the history is identical", "replay", path)
+				r.replaysByChance(path)
 			}
 		}
 		r.chaos(0, "", "hammer", "--on", "sim", "--faults", "random", "--guard", "none", "--for", "3m", "--work", "200ms", "--workers", "3",

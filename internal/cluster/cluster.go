@@ -34,9 +34,7 @@ type Spec struct {
 	// Seed is the seed of the random numbers in a simulated cluster. Real clusters ignore it.
 	Seed int64
 	// Thin lets a simulated cluster use a faster client than go-redis. The history stays the same.
-	Thin bool
-	// Model is the version of the simulation that a saved run needs. 0 means the newest.
-	Model int `json:",omitempty"`
+	Thin  bool
 	Nodes []NodeSpec
 	Hosts []HostSpec
 	// Logs is the directory for the logs of servers and hosts.
@@ -131,9 +129,6 @@ const DefaultDownAfter = time.Second
 
 // LongestElection is the highest NodeSpec.DownAfter that etcd accepts.
 const LongestElection = 50 * time.Second
-
-// ExtraDownAfter returns how much longer than by default a Sentinel waits for a silent master.
-func (n NodeSpec) ExtraDownAfter() time.Duration { return max(0, n.DownAfter-DefaultDownAfter) }
 
 // Self is the first word of a command that starts this program.
 const Self = "chaos"

@@ -86,6 +86,14 @@ func (r *Replay) recheck(s *Saved, do func(runner.Run, io.Writer) error) error {
 		if err := x.control(passed, most, risk); err != nil {
 			return err
 		}
+	case s.Manifest.World == scenario.Simulation && s.olderModel > 0: // the saved lock must still fail on today's model
+		seen, err := x.try(0, "")
+		if err != nil {
+			return err
+		}
+		if !seen.isBack {
+			return s.modelChanged()
+		}
 	}
 	if x.isBug {
 		fmt.Fprintf(r.Out, "A scenario tries only some timings. To try each command, run %s explore --lock %s\n", program.OutsideContainers(), program.Quote(r.Lock))

@@ -29,7 +29,7 @@ func (s *Saved) findIncidents(out io.Writer) error {
 	if x := s.Manifest.Incident; x != nil {
 		if s.isWithdrawn(x.Kind) {
 			fmt.Fprintf(out, "an earlier release counted %s in this run, but today's checker does not\n", clean.Text(x.Kind))
-			if s.Manifest.World == scenario.Simulation { // the histories must still be identical
+			if s.Manifest.World == scenario.Simulation && s.olderModel == 0 { // the histories must still be identical
 				return nil
 			}
 			return exit.Quietly(results.ExitInconclusive)

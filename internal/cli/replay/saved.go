@@ -28,8 +28,9 @@ type Saved struct {
 	Manifest results.Manifest
 	Scenario *scenario.Scenario
 
-	original *scenario.Scenario // before its lock was replaced
-	repeated *history.History   // that of the last repetition
+	original   *scenario.Scenario // before its lock was replaced
+	repeated   *history.History   // that of the last repetition
+	olderModel int                // see results.OlderModel
 }
 
 // Open reads a run directory. dir may also be a parent directory with only one run.
@@ -50,7 +51,7 @@ func Open(dir string) (*Saved, error) {
 	if m.World == scenario.Remote && isUnseen(dir) {
 		return nil, ErrUnseen
 	}
-	return &Saved{Dir: dir, Manifest: *m, Scenario: sc, original: sc}, nil
+	return &Saved{Dir: dir, Manifest: *m, Scenario: sc, original: sc, olderModel: results.OlderModel(dir)}, nil
 }
 
 // ErrUnseen is the error for a run of hammer --redis.
@@ -107,7 +108,6 @@ func (s *Saved) run(out, w io.Writer, later int64, do func(runner.Run, io.Writer
 
 // repeat runs the saved run again, and compares the results.
 func (s *Saved) repeat(out io.Writer, do func(runner.Run, io.Writer) error) error {
-	m := s.Manifest
 	was, err := HistoryText(s.Dir)
 	if err != nil {
 		return exit.Usage(err)
@@ -117,19 +117,35 @@ func (s *Saved) repeat(out io.Writer, do func(runner.Run, io.Writer) error) erro
 	if err != nil {
 		return err
 	}
+	switch {
+	case s.Manifest.World != scenario.Simulation:
+		return s.compareOutcomes(out, v, " (on real servers, the single steps always differ)")
+	case s.olderModel > 0:
+		fmt.Fprintln(out, "an older simulation made this run, so the single steps are not compared")
+		if err = s.compareOutcomes(out, v, ""); exit.Code(err) == results.ExitUnexpected {
+			return s.modelChanged()
+		}
+		return err
+	}
 	if err := s.findIncidents(out); err != nil {
 		return err
 	}
-	switch {
-	case m.World != scenario.Simulation && m.Incident != nil:
-		return nil
-	case m.World != scenario.Simulation:
-		return s.compareVerdicts(out, v, " (on real servers, the single steps always differ)")
-	case results.IsVersion1(s.Dir):
-		fmt.Fprintln(out, "the simulation has changed since this run was saved (history version 1), so the bytes are not compared")
-		return s.compareVerdicts(out, v, "")
-	}
 	return s.compareBytes(out, was, now.Bytes())
+}
+
+// modelChanged is the error for a run of an older model that has another outcome on today's.
+func (s *Saved) modelChanged() error {
+	return inconclusive(fmt.Errorf("model %d of the simulation made the saved run, and today's model %d has another outcome. "+
+		"A seed gives other timings in each model, so the failure may still be possible. Run the test again, or replay with the release that saved it",
+		s.olderModel, history.NewestModel))
+}
+
+// compareOutcomes looks for the incident of a failure file, or else compares the verdicts.
+func (s *Saved) compareOutcomes(out io.Writer, now *checker.Verdict, why string) error {
+	if err := s.findIncidents(out); err != nil || s.Manifest.Incident != nil {
+		return err
+	}
+	return s.compareVerdicts(out, now, why)
 }
 
 // HistoryText returns the text of the history of a run.

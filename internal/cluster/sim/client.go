@@ -73,11 +73,11 @@ func (c *Cluster) newMasterClient(p *process, o *redis.FailoverOptions) *redis.C
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		l := c.link(p.name, name)
-		if l.refuses() {
+		if l.server.down {
 			return nil, errRefused
 		}
 		k := l.newConn(p)
-		if l.server.isSentinel() {
+		if l.server.monitor != nil {
 			k.pooled, k.search = true, h.search
 		}
 		return k, nil
@@ -159,8 +159,7 @@ func (h hook) run(ctx context.Context, command func() error) error {
 	began := time.Now()
 	err := command()
 	// One context can end the commands to several nodes, and circuit breakers can refuse several at once.
-	isInstant := !h.link.c.isFirstModel() && time.Since(began) == 0
-	if err != nil && (isInstant || errors.Is(err, ctx.Err())) {
+	if err != nil && (time.Since(began) == 0 || errors.Is(err, ctx.Err())) {
 		h.link.timers.InOrder(number)
 	}
 	return err

@@ -17,7 +17,7 @@ func (c *Cluster) JumpClock(_ context.Context, name string, by time.Duration) (s
 	if err != nil {
 		return "", err
 	}
-	if by < 0 && !c.isFirstModel() {
+	if by < 0 {
 		c.deleteExpired(s)
 	}
 	s.node.Jump(by)

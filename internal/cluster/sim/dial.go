@@ -24,13 +24,10 @@ type dialer struct {
 	failures int // guarded by the cluster's mutex
 }
 
-// refuses reports whether a dial fails. In the first model, only the first command on the connection does.
-func (l *link) refuses() bool { return l.server.down && !l.c.isFirstModel() }
-
 // connect takes no time if the server is up. The cluster's mutex is held.
 func (d *dialer) connect(ctx context.Context) (err error) {
 	c, hasGivenUp := d.link.c, d.failures >= stockPoolSize
-	if !hasGivenUp && !d.link.refuses() || d.process == c.harness { // the harness wants to know at once
+	if !hasGivenUp && !d.link.server.down || d.process == c.harness { // the harness wants to know at once
 		return nil
 	}
 	result := make(chan error, 1)
@@ -56,7 +53,7 @@ func (d *dialer) connect(ctx context.Context) (err error) {
 func (d *dialer) retry(left int, result chan<- error) {
 	d.link.c.after(d.link.timers.Align(dialBackoff), func() {
 		switch {
-		case !d.link.refuses():
+		case !d.link.server.down:
 			result <- nil
 		case left > 1:
 			d.retry(left-1, result)
@@ -71,7 +68,7 @@ func (d *dialer) retry(left int, result chan<- error) {
 }
 
 func (d *dialer) probe() {
-	if !d.link.refuses() || d.process.ended {
+	if !d.link.server.down || d.process.ended {
 		d.failures = 0
 		return
 	}

@@ -31,7 +31,6 @@
 //
 // # Models
 //
-// A saved run must replay byte for byte. So a change that moves an event needs a new history.NewestModel, and the old
-// behaviour stays behind a check of cluster.Spec.Model. In the first model, a dial never fails, and one simple state
-// machine decides for all Sentinels.
+// A saved run replays byte for byte on the model that made it. So a change that moves an event needs a new
+// history.NewestModel. The code has only that model: for a run of an older one, a replay compares only the outcome.
 package sim

@@ -111,10 +111,10 @@ func TestFailover(t *testing.T) {
 		join := w.cut([]string{"s1"}, []string{"s2", "s3", "n1", "n2", "n3"})
 		_, _ = w.CrashNode(w.ctx, "n1")
 		master := w.await("n1")
-		w.want(w.servers["s1"].namedMaster(), "n1")
+		w.want(w.servers["s1"].monitor.Address(), "n1")
 		join()
 		time.Sleep(time.Second)
-		w.want(w.servers["s1"].namedMaster(), master)
+		w.want(w.servers["s1"].monitor.Address(), master)
 	})
 	grouped(t, "a stopped Sentinel adopts the new master after it resumes", nil, func(w *world) {
 		_, _ = w.PauseNode(w.ctx, "s3")
@@ -123,7 +123,7 @@ func TestFailover(t *testing.T) {
 		time.Sleep(rejoin)
 		_, _ = w.ResumeNode(w.ctx, "s3")
 		time.Sleep(rejoin)
-		w.want(w.servers["s3"].namedMaster(), master)
+		w.want(w.servers["s3"].monitor.Address(), master)
 	})
 	grouped(t, "several failovers in a row", nil, func(w *world) {
 		old := "n1"

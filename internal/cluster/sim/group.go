@@ -18,13 +18,11 @@ type group struct {
 	sentinels  []string
 	prefer     string // the replica that Sentinels prefer
 	lastReplID int
-
-	failover // of the first model
 }
 
 // newGroup links the nodes and gives each its role. It returns nil if the cluster has no Sentinels.
 func newGroup(c *Cluster, draw func(...string) *draws.Stream) *group {
-	g := &group{c: c, nodes: c.lockNodes(), failover: failover{wrongMasters: map[string]time.Time{}}}
+	g := &group{c: c, nodes: c.lockNodes()}
 	for _, n := range c.spec.Nodes {
 		if n.Role == cluster.RoleSentinel {
 			g.sentinels = append(g.sentinels, n.Name)
@@ -36,7 +34,6 @@ func newGroup(c *Cluster, draw func(...string) *draws.Stream) *group {
 	if len(g.sentinels) == 0 {
 		return nil
 	}
-	g.master = g.nodes[0]
 	for _, from := range g.peers() {
 		for _, to := range g.peers() {
 			if from != to {
@@ -47,8 +44,6 @@ func newGroup(c *Cluster, draw func(...string) *draws.Stream) *group {
 	for _, n := range c.spec.Nodes {
 		s := c.servers[n.Name]
 		switch {
-		case n.Role == cluster.RoleSentinel && c.isFirstModel():
-			s.sentinel = &sentinel{s: s, master: g.master, seen: map[string]time.Time{}, downAfter: downAfter + n.ExtraDownAfter()}
 		case n.Role == cluster.RoleSentinel:
 			s.monitor = newMonitor(g, n, draw("sentinel", n.Name))
 		case n.Name != cluster.Resource:
@@ -65,19 +60,19 @@ func (g *group) peers() []string { return slices.Concat(g.nodes, g.sentinels) }
 // node returns the replication of a node that keeps locks.
 func (g *group) node(name string) *replication { return g.c.servers[name].replication }
 
-// ticksPerBeat is the number of ticks between two heartbeats of a lock node.
-const ticksPerBeat = int(time.Second / pingPeriod)
+const (
+	tickPeriod = 200 * time.Millisecond
+	// ticksPerBeat is the number of ticks between two heartbeats of a lock node.
+	ticksPerBeat = int(time.Second / tickPeriod)
+)
 
 // tick does the periodic work of the nodes, until the cluster is closed.
 func (g *group) tick(timers *draws.Stream, n int) {
-	g.c.after(timers.Align(pingPeriod), func() {
+	g.c.after(timers.Align(tickPeriod), func() {
 		for _, name := range g.nodes {
 			if s := g.c.servers[name]; s.runs() && n%ticksPerBeat == 0 {
 				s.replication.heartbeat()
 			}
-		}
-		if g.c.isFirstModel() {
-			g.watch()
 		}
 		g.tick(timers, n+1)
 	})

@@ -33,15 +33,9 @@ var groupNodes = []cluster.NodeSpec{
 // grouped runs f in a bubble with a master, two replicas and three Sentinels.
 func grouped(t *testing.T, name string, spec func(*cluster.Spec), f func(w *world)) {
 	t.Helper()
-	groupedIn(t, 1, name+", first model", spec, f)
-	groupedIn(t, 0, name, spec, f)
-}
-
-func groupedIn(t *testing.T, model int, name string, spec func(*cluster.Spec), f func(w *world)) {
-	t.Helper()
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
-			s := cluster.Spec{Model: model}
+			var s cluster.Spec
 			s.Nodes = append(s.Nodes, groupNodes...)
 			if spec != nil {
 				spec(&s)

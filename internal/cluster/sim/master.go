@@ -27,7 +27,7 @@ func (c *Cluster) agreedMaster() (master, by string, err error) {
 	running := slices.DeleteFunc(slices.Clone(c.group.sentinels), func(name string) bool { return !c.servers[name].runs() })
 	votes := map[string]int{}
 	for _, name := range running {
-		master := c.servers[name].namedMaster()
+		master := c.servers[name].monitor.Address()
 		votes[master]++
 		if 2*votes[master] > len(running) {
 			return master, name, nil
@@ -70,7 +70,7 @@ func (c *Cluster) failoverProof(old *server) (string, error) {
 		by, old.name, old.node.RunID(), name, now.node.RunID()), nil
 }
 
-// OnSwitch calls f whenever a Sentinel tells its clients of a new master. Those of the first model report nothing.
+// OnSwitch calls f whenever a Sentinel tells its clients of a new master.
 func (c *Cluster) OnSwitch(f func(sentinel, master string)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -102,7 +102,6 @@ type server struct {
 	// for a node of a group, one of these is set
 	replication *replication
 	monitor     *monitor
-	sentinel    *sentinel // in place of monitor, in the first model
 
 	// These fields are guarded by the cluster's mutex.
 	down      bool
@@ -113,20 +112,6 @@ type server struct {
 	busyUntil time.Time     // when a slow server has run all its commands
 	crashes   int
 	deferred  []func() // events that arrived while the server was stopped
-}
-
-func (s *server) isSentinel() bool { return s.monitor != nil || s.sentinel != nil }
-
-// namedMaster returns the master that a Sentinel names.
-func (s *server) namedMaster() string {
-	if s.sentinel != nil {
-		return s.sentinel.master
-	}
-	return s.monitor.Address()
-}
-
-func (s *server) publishSwitch(from, to string) {
-	s.node.Run("PUBLISH", "+switch-master", strings.Join([]string{cluster.Service, from, port, to, port}, " "))
 }
 
 // disconnect closes the connections of all clients. mu is held.

@@ -118,7 +118,7 @@ func (m *monitor) Publish(h machine.Hello) {
 }
 
 func (m *monitor) Switched(from, to string) {
-	m.s.publishSwitch(from, to)
+	m.s.node.Run("PUBLISH", "+switch-master", strings.Join([]string{cluster.Service, from, port, to, port}, " "))
 	if report := m.g.c.onSwitch; report != nil {
 		report(m.Name, to)
 	}

@@ -71,10 +71,10 @@ func newReplication(g *group, s *server, spec cluster.NodeSpec, timers *draws.St
 		Name: spec.Name, Seed: uint64(g.c.seed), Persistence: spec.Persistence,
 		OnWrite: func(args []string) { r.writes = append(r.writes, args) },
 	})
-	if s.name != g.master {
-		r.master = g.master
+	if first := g.nodes[0]; s.name != first {
+		r.master = first
 		s.node.SetReplica(true)
-		g.node(g.master).acks[s.name] = ack{at: time.Now()}
+		g.node(first).acks[s.name] = ack{at: time.Now()}
 	}
 	return r
 }

@@ -89,9 +89,6 @@ func Up(spec cluster.Spec, latency Latency) *Cluster {
 	return c
 }
 
-// isFirstModel reports whether the cluster repeats a run of release 0.9.0 or earlier.
-func (c *Cluster) isFirstModel() bool { return c.spec.Model == 1 }
-
 func (c *Cluster) newLink(from, to string, draw func(...string) *draws.Stream) *link {
 	l := &link{
 		c: c, host: from, server: c.servers[to],
@@ -251,8 +248,6 @@ func (c *Cluster) perform(s *server, m *message) (answered bool) {
 	case m.stream == nil && m.is("CLIENT") && slices.Contains([]string{"PAUSE", "UNPAUSE", "KILL"}, m.args[1]):
 		c.manageClients(s, m.args[1])
 		m.reply = "OK"
-	case s.sentinel != nil && m.is("SENTINEL"):
-		m.reply = c.group.answerCommand(s.sentinel, m.args[1:])
 	case s.monitor != nil && m.is("SENTINEL"):
 		m.reply = s.monitor.answerCommand(m.args[1:])
 	case s.replication != nil:

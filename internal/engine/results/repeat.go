@@ -56,11 +56,17 @@ func Repeatable(dir string) (*Manifest, *scenario.Scenario, error) {
 		if h.Model > history.NewestModel {
 			return wrong(fmt.Errorf("the run needs model %d of the simulation, and this chaos has %d: upgrade it", h.Model, history.NewestModel))
 		}
-		if m.World == scenario.Simulation && h.Model == 0 {
-			s.Model = 1
-		}
 	}
 	return m, s, nil
+}
+
+// OlderModel returns the model of a run that an older simulation made. It returns 0 for any other run.
+func OlderModel(dir string) int {
+	h, err := openHeader(HistoryPath(dir))
+	if err != nil || h.World != scenario.Simulation || h.Model >= history.NewestModel {
+		return 0
+	}
+	return max(h.Model, 1)
 }
 
 // checkValues rejects impossible values.

@@ -20,8 +20,7 @@ func JudgeHistory(h *history.History) (*checker.Verdict, error) {
 	return checker.Judge(h)
 }
 
-// IsVersion1 reports whether a run has a history of version 1. Such a run cannot be judged again, and
-// today's simulation does not repeat its bytes.
+// IsVersion1 reports whether a run has a history of version 1. Such a run cannot be judged again.
 func IsVersion1(dir string) bool {
 	h, err := openHeader(HistoryPath(dir))
 	return err == nil && !h.Judgeable()

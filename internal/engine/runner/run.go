@@ -159,7 +159,7 @@ func (r Run) recorder(out io.Writer, c Cluster) (*history.Recorder, error) {
 
 // Spec returns the specification of the cluster that the run needs.
 func (r Run) Spec() cluster.Spec {
-	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Thin: r.thin, Model: r.Scenario.Model, Logs: r.Logs, Lock: r.lockName(), LockKey: cmp.Or(r.key, r.Scenario.Lock.Key), TTL: r.Scenario.Lock.TTL.D()}
+	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Thin: r.thin, Logs: r.Logs, Lock: r.lockName(), LockKey: cmp.Or(r.key, r.Scenario.Lock.Key), TTL: r.Scenario.Lock.TTL.D()}
 	s.Nodes = append(r.Scenario.NodeSpecs(), r.resourceNode())
 	clocks, controlled := r.Scenario.Clocks(), r.Scenario.ControlledNodes()
 	for i := range s.Nodes {
@@ -194,7 +194,7 @@ func (r Run) header() history.Header {
 		stretch = 0 // the header leaves out a factor of 1
 	}
 	model := 0
-	if r.World == scenario.Simulation && s.Model != 1 {
+	if r.World == scenario.Simulation {
 		model = history.NewestModel
 	}
 	return history.Header{

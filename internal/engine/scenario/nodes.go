@@ -232,7 +232,6 @@ func (s *Scenario) validateNodes() *problem {
 		must(sys.Sentinels > 0 || s.Nodes.FailoverTimeout == 0, "nodes.failover_timeout", "only for Sentinels"),
 		must(s.Nodes.FailoverTimeout == 0 || s.Nodes.FailoverTimeout.D() >= time.Millisecond, "nodes.failover_timeout", "%s, expected at least 1ms", s.Nodes.FailoverTimeout),
 		must(s.Model >= 0 && s.Model <= history.NewestModel, "model", "%d, expected 1 to %d", s.Model, history.NewestModel),
-		must(s.Model != 1 || !s.Nodes.StockTimers && s.Nodes.FailoverTimeout == 0, "model", "1 has neither nodes.stock_timers nor nodes.failover_timeout"),
 		must(sys.OneAddress || !s.Nodes.NoWait, "nodes.no_wait", "only for servers behind one address: set lock.nodes to %s", LayoutManaged),
 		must(!sys.OneAddress || s.Nodes.DownAfter == 0, "nodes.down_after", "servers behind one address fail over only by the fault failover"),
 		must(s.hasPeerLinks() || s.Nodes.DownAfter == 0, "nodes.down_after", "only for a lock with replicas"),

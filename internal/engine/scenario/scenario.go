@@ -31,8 +31,7 @@ type Scenario struct {
 	// other machines). A scenario that allows local also allows remote. Default: wherever its lock and faults work.
 	Worlds []string `yaml:"worlds,omitempty"`
 
-	// The version of the simulation. Write 1 for that of release 0.9.0 and earlier, whose dials never fail and whose
-	// Sentinels recover too fast. Default: 2.
+	// The version of the simulation for which the file was written. It has no effect: each run uses today's version.
 	Model int `yaml:"model,omitempty"`
 
 	// The lock system and its settings.
