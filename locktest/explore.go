@@ -60,6 +60,6 @@ func describe(t *testing.T, found *explore.Result, name, repeat string) string {
 		}
 	}
 	var text strings.Builder
-	_ = report.Brief(&text, report.NewDigest(saved), 0) // a Builder never fails
+	_ = report.View{Format: "terminal"}.Write(&text, report.NewDigest(saved)) // a Builder never fails
 	return text.String() + "diagram: " + writePage(t, runs[0].Dir)
 }

@@ -96,9 +96,6 @@ func notPassed(paths ...string) (all []*results.Result) {
 
 // showVerdict prints the results of the judged runs.
 func showVerdict(out io.Writer, all []*results.Assessment, verbose bool) error {
-	if verbose {
-		return report.Terminal(out, all, "", show.Columns(out))
-	}
 	runs := make([]*results.Saved, len(all))
 	for i, a := range all {
 		s, err := results.OpenRun(a.Dir)
@@ -108,7 +105,7 @@ func showVerdict(out io.Writer, all []*results.Assessment, verbose bool) error {
 		s.Assessment = a
 		runs[i] = s
 	}
-	return report.Brief(out, report.NewDigest(runs), show.Columns(out))
+	return show.Print(out, report.NewDigest(runs), verbose)
 }
 
 // check judges all runs at or below a path, or a single history file.

@@ -13,7 +13,6 @@ import (
 	"lockchaos/internal/cli/pair"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/report"
-	"lockchaos/internal/report/page"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/nearest"
 )
@@ -24,7 +23,7 @@ var compareFormats = []struct {
 	write func(*report.Comparison, io.Writer) error
 }{
 	{"terminal", (*report.Comparison).Terminal}, {"markdown", (*report.Comparison).Markdown}, {"json", (*report.Comparison).JSON},
-	{"html", func(x *report.Comparison, w io.Writer) error { return page.Compare(w, x) }},
+	{"html", (*report.Comparison).HTML},
 }
 
 func compareCommand() *cobra.Command {

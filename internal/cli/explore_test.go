@@ -21,7 +21,7 @@ func TestExploreFindsAndReplays(t *testing.T) {
 	command(t, "report", latest, "--format", "junit").expect(t, 0, ">"+bug)
 	command(t, "report", latest, "-v").expect(t, 0, bug, "cause: foreign-release-in-release")
 	command(t, "shrink", latest).expect(t, 64, "test case of chaos explore")
-	for format, says := range map[string]string{"html": "pic sequence", "junit": `failures="1"`, "markdown": "← here", "comment": "- " + bug} {
+	for format, says := range map[string]string{"html": "pic sequence", "junit": `failures="1"`, "markdown": "← here", "comment": "1. " + bug} {
 		command(t, "report", latest, "--format", format).expect(t, 0, says)
 	}
 }

@@ -89,7 +89,7 @@ var badHosts = []struct {
     if op == "acquire": take(r)
     if op == "release": free(r)
     answer(r, owner="o%d" % r["id"], validity_ms=15000.5)`,
-		code: 1, says: []string{"false-lease", "blame: library", "its lease had 1", "ms left (acquire), but the servers had given it"}},
+		code: 1, says: []string{"false-lease", "Blame: library", "its lease had 1", "ms left (acquire), but the servers had given it"}},
 	{name: "never-answers-acquire", body: `
     if op != "acquire": answer(r)`,
 		deadline: "3s", code: 2, says: []string{"did not finish within", "inconclusive"}},
@@ -138,11 +138,11 @@ expect:
 				t.Errorf("exit code %d, expected %d", code, bad.code)
 			}
 			for _, s := range bad.says {
-				if !strings.Contains(said, s) {
+				if !strings.Contains(strings.Join(strings.Fields(said), " "), s) { // a text may be wrapped anywhere
 					t.Errorf("it does not say %q", s)
 				}
 			}
-			if bad.code == 0 != regexp.MustCompile(`external × none +safe`).MatchString(said) {
+			if bad.code == 0 != strings.Contains(said, "- lock alone: safe") {
 				t.Error("it must be called safe, exactly if nothing is wrong")
 			}
 			if t.Failed() {
@@ -150,9 +150,9 @@ expect:
 			}
 		})
 	}
-	for _, example := range []struct{ file, none, fence string }{
-		{"my-lock.yaml", `external × none +safe +BROKEN`, `external × fence +· +safe`},
-		{"sentinel-lock.yaml", `external × none +safe +safe`, `external × fence +· +safe`},
+	for _, example := range []struct{ file, none string }{
+		{"my-lock.yaml", "- lock alone: broken"},
+		{"sentinel-lock.yaml", "- lock alone: safe"},
 	} {
 		t.Run(example.file, func(t *testing.T) {
 			t.Parallel()
@@ -170,7 +170,7 @@ expect:
 			if code != 0 {
 				t.Errorf("exit code %d, expected 0", code)
 			}
-			for _, row := range []string{example.none, example.fence} {
+			for _, row := range []string{example.none, "- fence: safe", "- no faults: safe"} {
 				if !regexp.MustCompile(row).MatchString(said) {
 					t.Errorf("no line is like %q", row)
 				}

@@ -11,7 +11,6 @@ import (
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
-	"lockchaos/internal/report"
 	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -45,7 +44,7 @@ func reportText(t *testing.T, dir string) string {
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	if err := report.Terminal(&b, d.Assessments(), "", 0); err != nil {
+	if err := show.Print(&b, d, true); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -84,7 +83,7 @@ func TestMergeSuite(t *testing.T) {
 	runs := fmt.Sprintf("%d runs in the simulation", n)
 	root, out := sharded(t, 3, "run", "quick", "--on", "sim"), t.TempDir()
 	command(t, "merge", root, "--verbose", "--results", out).expect(t, results.ExitExpected, "canary: single/pause-after-acquire guard none is broken",
-		"controls (the same runs without faults): 4 of 4 as expected", runs, "all as expected.", "merged from 3 of 3 shards")
+		"controls (the same runs without faults): 4 of 4 as expected", runs, "all as expected", "merged from 3 of 3 shards")
 	one, joined := only(t, whole), only(t, out)
 	if a, b := reportText(t, one), reportText(t, joined); a != b {
 		t.Errorf("in one call it says\n%s\njoined it says\n%s", a, b)

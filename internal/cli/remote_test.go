@@ -55,7 +55,7 @@ func TestRemote(t *testing.T) {
 	nodes, flags := agents(t, token, "lock", "lock", "lock", "lock", "lock", "resource")
 	args := append([]string{"run", "single/pause-after-acquire", "single/clock-jump", "single/crash-no-persistence",
 		"single/aof-everysec-power-loss", "redlock/clock-jump", "--guard", "none,fence", "--results", root}, flags...)
-	command(t, args...).expect(t, results.ExitExpected, "on remote", "as documented", "data safe with", "a paused worker")
+	command(t, args...).expect(t, results.ExitExpected, "on remote", "as documented")
 	logs, err := filepath.Glob(filepath.Join(root, "*", "redlock.clock-jump", "none", "t1", "logs", "n5.log"))
 	if err != nil || len(logs) != 1 {
 		t.Errorf("the log of a node was not fetched: %v, %v", logs, err)

@@ -148,7 +148,7 @@ func (r *replayFlags) showOnly(path string, why error) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
-	return exit.With(results.ExitInconclusive, errors.Join(why, show.Causes(r.Out, d, "")))
+	return exit.With(results.ExitInconclusive, errors.Join(why, show.Print(r.Out, d, d.Search() != nil)))
 }
 
 func (r *replayFlags) simulated(ctx context.Context, saved *replay.Saved) error {

@@ -88,9 +88,7 @@ func reportCommand() *cobra.Command {
 				return exit.Usage(err)
 			}
 			form := show.RenderingOf(format)
-			if verbose && format == "terminal" {
-				form.Write, form.Verbose = show.Causes, true
-			}
+			form.Verbose = verbose
 			return show.Result(cmd.OutOrStdout(), r, form, file)
 		},
 	}
@@ -99,7 +97,7 @@ func reportCommand() *cobra.Command {
 	cmd.Flags().StringArrayVar(&extras.Include, "include", nil, "with -o FILE.zip: pack this file or folder of your adapter, but never a hidden file or a private key; may be repeated")
 	cmd.Flags().BoolVar(&extras.Values, "show-values", false, "keep the values of your adapter's flags and variables in the page or the failure file")
 	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a run of hammer: save only the failure under this fault, such as partition (default: one zip file for each kind of failure)")
-	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of explore, show every cause with all its commands; for a result of hammer or versus, show all tables and notes")
+	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of run, show each scenario; for a result of explore, show every cause with all its commands; for a result of hammer or versus, show all tables and notes")
 	cmd.Flags().Bool("trend", false, "write an HTML page that shows how the results in a directory have changed over time")
 	return cmd
 }

@@ -82,9 +82,6 @@ func TestReportJudgesNothing(t *testing.T) {
 	}
 	for _, r := range show.Renderings() {
 		says := []string{"pause-after-acquire", "lost-update"}
-		if r.Format == "comment" {
-			says = []string{"Broken: lost-update after a paused worker"}
-		}
 		command(t, "report", dir, "--format", r.Format).expect(t, results.ExitExpected, says...)
 	}
 	file := filepath.Join(t.TempDir(), "x.html")

@@ -24,7 +24,7 @@ func TestSimulationNeedsNothing(t *testing.T) {
 	t.Parallel()
 	c := command(t, "run", "--on", "sim", "--results", t.TempDir())
 	c.cmd.Env = append(c.cmd.Env, "PATH="+t.TempDir())
-	c.expect(t, results.ExitExpected, "runs in the simulation ended as documented", "redlock  ")
+	c.expect(t, results.ExitExpected, "runs in the simulation ended as documented", "redlock")
 }
 
 // A range may include the largest possible seed.

@@ -1,5 +1,5 @@
-// Package report shows the verdicts of runs as text, Markdown, JUnit and JSON. Its folder page writes HTML. A report
-// never judges a run.
+// Package report shows the verdicts of runs as a document, as JUnit and as JSON. Its folder page adds the pictures and
+// the links of a page. A report never judges a run.
 package report
 
 import (
@@ -9,7 +9,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/engine/results"
-	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/plural"
 )
 
 // row is the key of a row of the matrix.
@@ -152,45 +152,10 @@ func Violations(v *checker.Verdict) int {
 
 func decides(f checker.Finding) bool { return checker.Safety(f.ID) && !f.Contained && !f.Excused }
 
-// The maximum lengths of external texts in a report for a terminal, in characters.
+// The maximum lengths of external texts in a report, in characters.
 const (
-	maxName = 80
-	maxText = 4000 // for an error, which may have many lines
+	maxName  = 80
+	maxWords = 600
 )
 
-// shortened returns copies of the assessments with their texts cut for a terminal.
-func shortened(as []*results.Assessment) []*results.Assessment {
-	all := make([]*results.Assessment, len(as))
-	for i, was := range as {
-		a := *was
-		a.Scenario, a.System, a.Guard = limit(a.Scenario, maxName), limit(a.System, maxName), limit(a.Guard, maxName)
-		a.Repeat, a.Error, a.Dir = limit(a.Repeat, maxWords), limit(a.Error, maxText), limit(a.Dir, maxWords)
-		a.Differences = slices.Clone(a.Differences)
-		for j := range a.Differences {
-			a.Differences[j].Text = limit(a.Differences[j].Text, maxWords)
-		}
-		if a.Verdict != nil {
-			v := *a.Verdict
-			v.Findings, v.Reasons = slices.Clone(v.Findings), slices.Clone(v.Reasons)
-			for j := range v.Findings {
-				f := &v.Findings[j]
-				f.Words, f.Blame = limit(f.Words, maxWords), limit(f.Blame, maxName)
-			}
-			for j := range v.Reasons {
-				v.Reasons[j] = limit(v.Reasons[j], maxWords)
-			}
-			a.Verdict = &v
-		}
-		all[i] = &a
-	}
-	return all
-}
-
-// limit is like clean.Line, but does not change a text that is short enough. So its line breaks
-// stay.
-func limit(s string, most int) string {
-	if len(s) <= most {
-		return s
-	}
-	return clean.Line(s, most)
-}
+var count = plural.Count[int]

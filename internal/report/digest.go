@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/stats"
 	"lockchaos/internal/text/plural"
 	"lockchaos/workloads"
@@ -22,7 +23,6 @@ type Digest struct {
 	// Missing describes planned shards or runs that do not exist. It is "" if there are none.
 	Missing   string
 	Questions []*Question
-	Columns   []string
 	Rows      []Row
 	Runs      []*RunSummary
 	// Result is the result that the runs belong to, or nil. See PartOf.
@@ -41,13 +41,12 @@ func (d *Digest) PartOf(r *results.Result) {
 
 // Question is one scenario, with its result for each guard.
 type Question struct {
-	Scenario string
-	System   string  // also names the world if the runs are from several worlds
-	About    string  // the scenario in words; "" if unknown
-	Cells    []*Cell // excluding the control runs
-	Control  string  // the outcome without faults; "" if there was no control run
+	Name    string      // also names the world if the runs are from several worlds
+	About   string      // the scenario in words; "" if unknown
+	Cells   []*Cell     // excluding the control runs
+	Control *RunSummary // the worst run without faults; nil if there was none
 
-	lock string // the lock system, without the world
+	system, workload string
 }
 
 // Row is one row of the matrix. A cell is nil if it has no run.
@@ -58,7 +57,6 @@ type Row struct {
 
 // Cell gathers the trials of one scenario with one guard.
 type Cell struct {
-	ID     string // unique in the digest, safe in a link
 	System string
 	Guard  string
 	Column string
@@ -74,7 +72,6 @@ type Cell struct {
 	Disturbed int
 	Anyway    int
 	Answer    string // the outcome in words, and the component to blame
-	Often     string // the rate in words
 	Runs      []*RunSummary
 	// Shown is the most important run. Reports show its details.
 	Shown *RunSummary
@@ -138,25 +135,21 @@ func NewDigest(runs []*results.Saved) *Digest {
 		t := NewRunSummary(s)
 		summaries[s.Assessment], as, d.Runs = t, append(as, s.Assessment), append(d.Runs, t)
 	}
-	var b strings.Builder
-	summary(&b, as, "")
-	d.Headline = strings.TrimSuffix(strings.TrimSpace(b.String()), ".")
+	d.Headline = outcomes(as)
 	if d.Missing = missing(as); d.Missing != "" {
 		d.Headline += "; " + d.Missing
 	}
 	if s := d.Search(); s != nil {
 		d.Headline = strings.TrimSuffix(s.Answer, ".")
 	}
-	d.Headline = cmp.Or(d.incident(), d.Headline)
+	d.Headline = cmp.Or(d.Incident(), d.Headline)
 	m := newMatrix(as)
-	d.Columns = m.columns
 	for _, r := range m.rows {
 		row := Row{System: r.system, Guard: r.guard}
 		for _, c := range m.columns {
 			var cell *Cell
 			if x := m.cells[r][c]; x != nil {
 				cell = newCell(x, r, c, summaries)
-				cell.ID = fmt.Sprintf("c%d-%d", len(d.Rows)+1, len(row.Cells)+1)
 			}
 			row.Cells = append(row.Cells, cell)
 		}
@@ -194,7 +187,7 @@ func newCell(x *cell, r row, column string, told map[*results.Assessment]*RunSum
 	c.Rate = stats.NewRate(violated, violated+safe)
 	c.Shown = slices.MinFunc(c.Runs, func(a, b *RunSummary) int { return a.urgency() - b.urgency() })
 	c.Mark = c.Shown.Mark
-	c.Answer, c.Often = c.answer(), c.rateWords()
+	c.Answer = c.answer()
 	return c
 }
 
@@ -339,21 +332,18 @@ func (t *RunSummary) Outcome() string {
 	return t.Mark
 }
 
-// Tone returns the CSS class of the run in a page, which sets its colour.
-func (t *RunSummary) Tone() string {
-	if t.wedged() {
-		return string(checker.Violated)
+// Tone returns the colour of the run's outcome.
+func (t *RunSummary) Tone() document.Tone {
+	switch {
+	case t.Mark == violated || t.wedged():
+		return document.Bad
+	case t.Trouble() != "":
+		return document.Costly
+	case t.Mark == string(checker.Safe):
+		return document.Good
 	}
-	if t.Trouble() != "" {
-		return costly
-	}
-	return t.Mark
+	return document.Unclear
 }
-
-// costly is the CSS class of a result with extra or missing work, but without damage.
-const costly = "costly"
-
-const heldByGuard = "The lock failed, but the guard at the resource prevented damage"
 
 // Held returns an introduction to Story for a run that is safe although its lock failed.
 func (t *RunSummary) Held() string {
@@ -363,7 +353,7 @@ func (t *RunSummary) Held() string {
 	case t.Guard == workload.None:
 		return "The lock failed, which costs extra work but does no damage: "
 	}
-	return heldByGuard + ": "
+	return "The lock failed, but the guard at the resource prevented damage: "
 }
 
 // Assessments returns the assessments of all runs.

@@ -6,9 +6,7 @@ import (
 	"lockchaos/internal/text/clean"
 )
 
-// ElectionLines gives the two times of the search of an election, and what follows from them.
-func (d *Digest) ElectionLines() []string { return electionLines(d.Search()) }
-
+// electionLines gives the two times of the search of an election, and what follows from them.
 func electionLines(s *results.Search) []string {
 	if s.Election == nil {
 		return nil

@@ -5,23 +5,21 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"lockchaos/checker"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history"
 )
 
-// writeEvidence lists evidence that a batch can be trusted: the results of the canary and the
-// controls, and how often the hosts used the lock during the least tested fault.
-func writeEvidence(b *strings.Builder, as []*results.Assessment) {
-	n := b.Len()
-	for _, a := range results.NotReplaced(as) {
-		if a.Canary && a.Verdict != nil && a.Verdict.Outcome == checker.Violated && a.Verdict.FoundByBoth() {
-			fmt.Fprintf(b, "canary: %s is broken, as it must be, and both oracles found it\n", a.Key)
-		}
-	}
+// evidence lists why a batch can be trusted: the results of the canary and the controls, and how often the hosts used
+// the lock during the least tested fault.
+func evidence(as []*results.Assessment) (lines []string) {
 	controls, good := 0, 0
 	for _, a := range results.NotReplaced(as) {
+		if a.Canary && a.Verdict != nil && a.Verdict.Outcome == checker.Violated && a.Verdict.FoundByBoth() {
+			lines = append(lines, fmt.Sprintf("canary: %s is broken, as it must be, and both oracles found it", a.Key))
+		}
 		if a.Control {
 			controls++
 			if a.AsExpected {
@@ -30,16 +28,12 @@ func writeEvidence(b *strings.Builder, as []*results.Assessment) {
 		}
 	}
 	if controls > 0 {
-		fmt.Fprintf(b, "controls (the same runs without faults): %d of %d as expected\n", good, controls)
+		lines = append(lines, fmt.Sprintf("controls (the same runs without faults): %d of %d as expected", good, controls))
 	}
 	if least, where := fewestTries(as); where != nil {
-		fmt.Fprintf(b, "fewest tries during one fault, in %s: %s\n", where.Key, triesAround(*least))
+		lines = append(lines, fmt.Sprintf("fewest tries during one fault, in %s: %s", where.Key, triesAround(*least)))
 	}
-	b.WriteString(lengthened(as))
-	b.WriteString(disturbed(as))
-	if b.Len() > n {
-		b.WriteByte('\n')
-	}
+	return appendNew(lines, lengthened(as), disturbed(as))
 }
 
 // lengthened says in how many tries all times of the scenario were multiplied because the machine
@@ -54,7 +48,7 @@ func lengthened(as []*results.Assessment) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the machine was busy: all times, including leases, were up to %d times as long in %d of %d tries\n", most, n, len(as))
+	return fmt.Sprintf("the machine was busy: all times, including leases, were up to %d times as long in %d of %d tries", most, n, len(as))
 }
 
 // disturbed counts the tries that the machine disturbed, and names some of them.
@@ -77,7 +71,7 @@ func disturbed(as []*results.Assessment) string {
 	if n > most {
 		names = append(names[:most], fmt.Sprintf("%d more", n-most))
 	}
-	return fmt.Sprintf("tries disturbed by the machine (not counted in any rate): %d of %d, %d of them broken: %s\n",
+	return fmt.Sprintf("tries disturbed by the machine (not counted in any rate): %d of %d, %d of them broken: %s",
 		n, len(as), violated, strings.Join(names, "; "))
 }
 
@@ -112,18 +106,6 @@ func triesAround(f checker.FaultOps) string {
 
 func ops(o history.Ops) string { return fmt.Sprintf("%d of %d", o.Grants, o.Attempts) }
 
-// writeTriesAround writes the line of triesAround for the first faults of a run.
-func writeTriesAround(b *strings.Builder, v *checker.Verdict) {
-	const most = 5
-	for i, f := range v.Faults {
-		if i == most {
-			fmt.Fprintf(b, "  and %s more\n", count(len(v.Faults)-most, "fault"))
-			return
-		}
-		fmt.Fprintf(b, "  %s\n", triesAround(f))
-	}
-}
-
 // missing describes planned runs that do not exist, or returns "".
 func missing(as []*results.Assessment) string {
 	for _, a := range as {
@@ -139,68 +121,16 @@ func doubts(as []*results.Assessment) []string {
 	return slices.DeleteFunc(results.Doubts(results.NotReplaced(as)), func(s string) bool { return s == missing(as) })
 }
 
-// missingNotice returns the first lines of a report with missing runs, or "" if none are missing.
-func missingNotice(missing string, width int) string {
-	if missing == "" {
+func capital(s string) string {
+	_, size := utf8.DecodeRuneInString(s)
+	return strings.ToUpper(s[:size]) + s[size:]
+}
+
+// latencyWords returns the median and the maximum latency of each operation, or "" for a run without faults.
+func latencyWords(v *checker.Verdict) string {
+	if v == nil || !slices.ContainsFunc(v.Latencies, func(l checker.PhaseLatency) bool { return l.Phase != checker.Before }) {
 		return ""
 	}
-	return hanging(width, "", 0, capital(missing)+". The results so far:") + "\n"
-}
-
-func capital(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
-
-// complaints describes every unexpected run, and every reason not to trust runs. storiesShown is
-// passed to unexpectedRun.
-func complaints(as []*results.Assessment, storiesShown bool) []string {
-	var all []string
-	for _, a := range as {
-		if !a.AsExpected {
-			all = append(all, unexpectedRun(a, storiesShown))
-		}
-	}
-	for _, doubt := range doubts(as) {
-		n := 0
-		for _, a := range results.NotReplaced(as) {
-			if a.Trust != nil && strings.Contains(strings.Join(a.Trust.Doubts, "\n"), doubt) {
-				n++
-			}
-		}
-		all = append(all, fmt.Sprintf("NOT TO BE TRUSTED: %s (marked ?)\n  %s\n\n", count(n, "run"), strings.ReplaceAll(doubt, "\n", "\n  ")))
-	}
-	return all
-}
-
-// maxLatencies is the maximum number of cells for which latencies are written.
-const maxLatencies = 12
-
-// writeLatencies writes the latencies of the first run with faults of each cell. It writes nothing
-// if there are too many cells.
-func writeLatencies(b *strings.Builder, m *matrix) {
-	var lines []string
-	for _, r := range m.rows {
-		for _, c := range m.columns {
-			cell := m.cells[r][c]
-			if cell == nil {
-				continue
-			}
-			if i := slices.IndexFunc(cell.runs, hasFaults); i >= 0 {
-				a := cell.runs[i]
-				lines = append(lines, fmt.Sprintf("  %s, guard %s: %s\n", a.Scenario, a.Guard, LatencyWords(a.Verdict)))
-			}
-		}
-	}
-	if len(lines) > 0 && len(lines) <= maxLatencies {
-		b.WriteString("Time to answer in ms, median/max, before → during → after the faults:\n" + strings.Join(lines, "") + "\n")
-	}
-}
-
-func hasFaults(a *results.Assessment) bool {
-	return a.Verdict != nil && slices.ContainsFunc(a.Verdict.Latencies, func(l checker.PhaseLatency) bool { return l.Phase != checker.Before })
-}
-
-// LatencyWords returns the median and the maximum latency of each operation in milliseconds, before,
-// during and after the faults: "acquire 3/9 → 1500/1500 → 3/4, …".
-func LatencyWords(v *checker.Verdict) string {
 	var parts []string
 	for _, do := range []history.Do{history.Acquire, history.Extend, history.Release} {
 		cells, any := []string{"–", "–", "–"}, false
@@ -215,7 +145,7 @@ func LatencyWords(v *checker.Verdict) string {
 			parts = append(parts, string(do)+" "+strings.Join(cells, " → "))
 		}
 	}
-	return strings.Join(parts, ", ")
+	return "time to answer in ms, median/max, before → during → after the faults: " + strings.Join(parts, ", ")
 }
 
 // millis formats a time in milliseconds, with one decimal below 10.

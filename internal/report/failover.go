@@ -1,45 +1,33 @@
 package report
 
 import (
+	"cmp"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"lockchaos/faults"
 	"lockchaos/internal/history"
-	"lockchaos/internal/text/clean"
+	"lockchaos/internal/report/document"
 )
 
-// failovers says how the lock of --lock did in each scenario that replaces the master. It returns "" if
-// there is none.
-func (d *Digest) failovers(width int) string {
-	var names, results []string
-	left := 0
+// failovers says how the lock of --lock did in each scenario that replaces the master.
+func (d *Digest) failovers() document.List {
+	list := document.List{Title: "What happens in a failover?"}
 	for _, q := range d.Questions {
 		if len(q.Cells) == 0 || !q.Cells[0].Shown.failsOver() {
 			continue
 		}
 		t := q.Cells[0].Shown
 		situation, _, _ := strings.Cut(q.About, ";")
-		result := t.Outcome()
-		if words := t.prevented(); words != "" {
-			result = words
-		} else if harm := q.Cells[0].harm(); result == broken && harm != "" {
+		result := cmp.Or(t.prevented(), t.Outcome())
+		if harm := q.Cells[0].harm(); result == broken && harm != "" {
 			result += ", " + harm
 		}
-		name := "  " + clean.Line(path.Base(q.Scenario), maxName)
-		names, results = append(names, name), append(results, clean.Line(capital(situation)+": "+result, maxWords))
-		left = max(left, utf8.RuneCountInString(name)+2)
+		list.Items = append(list.Items, document.Item{Text: fmt.Sprintf("%s (%s): %s", path.Base(q.Name), situation, result)})
 	}
-	if names == nil {
-		return ""
-	}
-	text := "What happens in a failover?\n"
-	for i, name := range names {
-		text += hanging(width, pad(name, left), left, results[i])
-	}
-	return text + "\n"
+	return list
 }
 
 // failsOver reports whether the scenario of a run with --lock replaces the master.

@@ -6,12 +6,13 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
 )
 
-// incident tells the story of a failure file from a hammer, or returns "". The verdict of its run cannot tell it,
+// Incident tells the story of a failure file from a hammer, or returns "". The verdict of its run cannot tell it,
 // because workers that never come back break no rule.
-func (d *Digest) incident() string {
+func (d *Digest) Incident() string {
 	if len(d.Runs) != 1 || d.Runs[0].Manifest == nil || d.Runs[0].Manifest.Incident == nil {
 		return ""
 	}
@@ -22,13 +23,20 @@ func (d *Digest) incident() string {
 
 // hasOnlyIncident reports whether the verdict adds nothing to the story of an incident.
 func (d *Digest) hasOnlyIncident() bool {
-	return d.incident() != "" && (d.Runs[0].Verdict == nil || d.Runs[0].Verdict.Outcome != checker.Violated && d.Runs[0].LockBug() == "")
+	return d.Incident() != "" && (d.Runs[0].Verdict == nil || d.Runs[0].Verdict.Outcome != checker.Violated && d.Runs[0].LockBug() == "")
 }
 
-func briefIncident(d *Digest, width int) string {
-	text := hanging(width, "", 0, d.incident()+".") + "\n"
+// incidentAnswer tells the story of an incident, and how to repeat it.
+func (d *Digest) incidentAnswer() document.Document {
+	t := d.Runs[0]
+	blocks := document.Paragraphs(document.Key, d.Incident()+".")
 	if !d.hasOnlyIncident() {
-		text += hanging(width, "", 0, "The whole round: "+clean.Line(d.Questions[0].Cells[0].happened(), maxWords)) + "\n"
+		blocks = append(blocks, document.Paragraph{Text: "The whole round: " + d.Questions[0].Cells[0].happened()})
 	}
-	return text + "repeat: " + clean.Line(d.Runs[0].Repeat, maxWords) + "\n" + d.serverLine()
+	versions := appendNew(nil, d.serverLine())
+	for _, version := range t.Manifest.Adapter {
+		versions = append(versions, "adapter: "+version)
+	}
+	blocks = append(blocks, document.Code{Label: "repeat", Text: t.Repeat})
+	return document.Document{Blocks: append(blocks, document.Paragraphs(document.Aside, versions...)...)}
 }

@@ -16,8 +16,7 @@ func TestEachReportTellsTheIncident(t *testing.T) {
 		Manifest:   &results.Manifest{Incident: &results.Incident{Kind: "never-came-back", Story: story + "."}},
 		Assessment: &results.Assessment{Verdict: &checker.Verdict{Outcome: checker.Inconclusive}},
 	}})
-	brief := func(w io.Writer, d *Digest) error { return Brief(w, d, 200) }
-	for name, write := range map[string]func(io.Writer, *Digest) error{"terminal": brief, "markdown": Markdown, "comment": Comment} {
+	for name, write := range map[string]func(io.Writer, *Digest) error{"terminal": briefly, "markdown": inMarkdown, "comment": asComment} {
 		var b strings.Builder
 		if err := write(&b, d); err != nil || !strings.Contains(b.String(), story) || strings.Contains(b.String(), "inconclusive") {
 			t.Errorf("%s: %v\n%s", name, err, &b)

@@ -22,17 +22,11 @@ func TestLatencies(t *testing.T) {
 	}
 	calm := assess("redlock", "baseline", "none", 1, checker.Safe)
 	calm.Verdict.Latencies = []checker.PhaseLatency{before}
-	failed := assess("redlock", "other", "none", 1, "")
-	failed.Verdict = nil
-	var b strings.Builder
-	writeLatencies(&b, newMatrix([]*results.Assessment{calm, failed}))
-	if b.Len() != 0 {
-		t.Errorf("without faults: %q", b.String())
+	if got := latencyWords(calm.Verdict) + latencyWords(nil); got != "" {
+		t.Errorf("without faults: %q", got)
 	}
-	writeLatencies(&b, newMatrix([]*results.Assessment{calm, hung, failed}))
-	const want = "Time to answer in ms, median/max, before → during → after the faults:\n" +
-		"  redlock/hung-node, guard none: acquire 3.4/9.0 → 1500/1500 → –, release – → – → 12/12\n\n"
-	if b.String() != want {
-		t.Errorf("got\n%swant\n%s", b.String(), want)
+	const want = "before → during → after the faults: acquire 3.4/9.0 → 1500/1500 → –, release – → – → 12/12"
+	if got := textOf(t, verbosely, &results.Saved{Assessment: hung}); !strings.Contains(got, want) {
+		t.Error(got)
 	}
 }

@@ -8,26 +8,26 @@ import (
 	"lockchaos/internal/text/program"
 )
 
-// nextStep returns the last line of a brief report, or "".
+// nextStep says what to run next, or returns "".
 func (d *Digest) nextStep() string {
-	advise := program.OutsideContainers() + " advise says what protects your data\n"
-	switch explore := d.ExploreCommand(); {
+	advise := "`" + program.OutsideContainers() + " advise` says what protects your data"
+	switch explore := d.exploreCommand(); {
 	case explore != "":
-		return "next: " + explore + " looks for bugs that no scenario names\n"
+		return "`" + explore + "` looks for bugs that no scenario names"
 	case len(d.Questions) < 2:
 		return ""
 	case d.selfTest():
-		return "next: " + program.OutsideContainers() + " init python starts a test of your own lock, and " + advise
+		return "`" + program.OutsideContainers() + " init python` starts a test of your own lock, and " + advise
 	}
-	return "next: " + advise
+	return advise
 }
 
 // nodesPrefix matches a quoted lock that begins with its nodes, for which explore has a flag.
 var nodesPrefix = regexp.MustCompile(`^'nodes=(\d) (.*)`)
 
-// ExploreCommand returns the command that searches the schedules of the lock of --lock. It returns "" if
+// exploreCommand returns the command that searches the schedules of the lock of --lock. It returns "" if
 // there is no single such lock on independent Redis nodes.
-func (d *Digest) ExploreCommand() string {
+func (d *Digest) exploreCommand() string {
 	var quoted []string
 	for _, t := range d.Runs {
 		if _, lock, ok := strings.Cut(t.Repeat, " --lock "); ok && t.Lock != "" {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"lockchaos/checker"
-	"lockchaos/internal/text/clean"
 )
 
 // outage returns the long outage of a run, or nil. A wedge has its own story.
@@ -26,7 +25,7 @@ func (t *RunSummary) outageSentence() string {
 }
 
 // longestOutage names the longest outage of all runs, if it is long. The outages of the catalogue are no news.
-func (d *Digest) longestOutage(width int) string {
+func (d *Digest) longestOutage() string {
 	var longest *RunSummary
 	for _, t := range d.Runs {
 		if o := t.outage(); o != nil && (longest == nil || o.Length > longest.outage().Length) {
@@ -36,6 +35,5 @@ func (d *Digest) longestOutage(width int) string {
 	if longest == nil || d.selfTest() {
 		return ""
 	}
-	words := fmt.Sprintf("Longest outage, in %s: %s.", longest.Scenario, longest.outage().Words)
-	return hanging(width, "", 2, clean.Line(words, maxWords)) + "\n"
+	return fmt.Sprintf("Longest outage, in %s: %s.", longest.Scenario, longest.outage().Words)
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
-	"lockchaos/internal/text/markdown"
 	"lockchaos/internal/text/program"
 	"lockchaos/internal/text/prose"
 )
@@ -52,14 +52,6 @@ func (o Overview) Heading() string {
 	return clean.Line(prose.Titled(o.Title()), maxWords)
 }
 
-// Notable returns the checks of a result that did not pass, the failed ones first.
-func Notable(r *results.Result) (all []results.Check) {
-	for _, s := range []results.Status{results.Failed, results.Unanswered, results.Known} {
-		all = append(all, withStatus(r, s)...)
-	}
-	return all
-}
-
 func withStatus(r *results.Result, s results.Status) []results.Check {
 	return slices.DeleteFunc(r.ByBug(), func(c results.Check) bool { return c.Status != s })
 }
@@ -76,106 +68,83 @@ func checkWords(c results.Check) string {
 	return clean.Line(strings.TrimSuffix(c.Name+": "+c.Words, ": "), maxWords)
 }
 
-// Terminal writes each part with its first failures, and then the answer. width is 0 outside a terminal.
-func (o Overview) Terminal(w io.Writer, width int) error {
-	const most = 5
-	wide, text := screenWidth(width), ""
-	line := func(title string, r *results.Result) string {
-		return hanging(wide, "", 2, StatusWord(r.Status())+": "+title+". "+AnswerWords(r))
-	}
-	for _, p := range o.Leaves() {
-		if p != o.Result {
-			text += line(clean.Line(prose.Titled(p.Title()), maxWords), p)
-		}
-		failed := withStatus(p, results.Failed)
-		for _, c := range failed[:min(len(failed), most)] {
-			text += hanging(wide, "  ", 4, checkWords(c))
-			if replay := ReplayCommand(p, c); replay != "" {
-				text += "    repeat: " + replay + "\n"
-			}
-		}
-		if len(failed) > most {
-			text += fmt.Sprintf("  and %d more: see the report\n", len(failed)-most)
-		}
-	}
-	if text != "" {
-		text += "\n"
-	}
-	whole := *o.Result
-	if slices.ContainsFunc(o.Parts, func(p *results.Result) bool { return o.Gap == p.Title()+": "+p.Gap }) {
+// Tone returns the colour of a status.
+func Tone(s results.Status) document.Tone {
+	return map[results.Status]document.Tone{results.Passed: document.Good, results.Known: document.Costly, results.Failed: document.Bad, results.Unanswered: document.Unclear}[s]
+}
+
+// Overview shows the answer of a result of any kind, and each part with the checks that did not pass.
+func (v View) Overview(w io.Writer, r *results.Result) error {
+	const mostParts = 10 // a comment leaves out the passed ones of more
+	whole := *r
+	if v.isTerminal() && slices.ContainsFunc(r.Parts, func(p *results.Result) bool { return r.Gap == p.Title()+": "+p.Gap }) {
 		whole.Gap = "" // the line of that part has it
 	}
-	_, err := io.WriteString(w, clean.Text(text+line(o.Heading(), &whole)))
-	return err
+	heading := Overview{Result: r}.Heading()
+	answer := v.status(heading, &whole)
+	answer.Style = document.Key
+	var all []document.Block
+	for _, p := range r.Leaves() {
+		part := v.checks(p)
+		if p != r && (v.Format != "comment" || p.Status() != results.Passed || len(r.Parts) <= mostParts) {
+			part = slices.Insert(part, 0, document.Block(v.status(prose.Titled(p.Title()), p)))
+		}
+		all = append(all, document.Details{IsTight: true, Blocks: part})
+	}
+	if v.isTerminal() { // its last line is in sight
+		return v.write(w, document.Document{Blocks: append(all, answer)})
+	}
+	d := document.Document{Blocks: append([]document.Block{answer}, all...)}
+	if v.Page != nil {
+		d.Title = StatusWord(r.Status()) + ": " + heading
+		elsewhere := document.List{Title: "In other shards:", Style: document.Aside}
+		for _, p := range r.Elsewhere {
+			elsewhere.Items = append(elsewhere.Items, document.Item{Text: p.Title()})
+		}
+		d.Blocks = append(d.Blocks, elsewhere)
+		if !r.Started.IsZero() {
+			d.Blocks = append(d.Blocks, document.Paragraph{Text: fmt.Sprintf("Started %s. Exit code %d.", r.Started.Format("2006-01-02 15:04 MST"), r.ExitCode), Style: document.Aside})
+		}
+	}
+	return v.write(w, d)
 }
 
-func markdownLine(title string, r *results.Result) string {
-	answer := md(AnswerWords(r))
-	if r.Decision != "" {
-		onlyGap := results.Result{Complete: r.Complete, Gap: r.Gap}
-		answer = markdown.Text(r.Decision + AnswerWords(&onlyGap))
+// status returns the status of a result and its answer. Markdown has the decision, because it has no link to it.
+func (v View) status(title string, r *results.Result) document.Paragraph {
+	answer := AnswerWords(r)
+	if r.Decision != "" && !v.isTerminal() && v.Page == nil {
+		answer = r.Decision + AnswerWords(&results.Result{Complete: r.Complete, Gap: r.Gap})
 	}
-	return fmt.Sprintf("**%s**: %s. %s", StatusWord(r.Status()), md(title), answer)
+	return document.Paragraph{Lead: StatusWord(r.Status()), Tone: Tone(r.Status()), Text: title + ". " + answer}
 }
 
-// Comment writes at most ten lines: the answer, the parts that did not pass with their failures, and the
-// other parts.
-func (o Overview) Comment(w io.Writer) error {
-	const most, mostOfPart = 10, 3
-	lines := []string{markdownLine(o.Heading(), o.Result)}
-	for _, s := range []results.Status{results.Failed, results.Unanswered, results.Passed} {
-		for _, p := range o.Leaves() {
-			if p.Status() != s {
-				continue
-			}
-			indent := ""
-			if p != o.Result {
-				lines, indent = append(lines, "- "+markdownLine(prose.Titled(p.Title()), p)), "  "
-			}
-			failed := withStatus(p, results.Failed)
-			for _, c := range failed[:min(len(failed), mostOfPart)] {
-				lines = append(lines, indent+"- "+md(checkWords(c)))
-			}
+// checks lists the checks of a result that did not pass, the failed ones first. A brief view has only those.
+func (v View) checks(r *results.Result) []document.Block {
+	checks, most := withStatus(r, results.Failed), 5
+	if !v.isBrief() {
+		checks, most = slices.Concat(checks, withStatus(r, results.Unanswered), withStatus(r, results.Known)), 100
+	}
+	checks, more := first(checks, most, "check")
+	var all []document.Block
+	var list document.List
+	for _, c := range checks {
+		item := document.Item{Text: checkWords(c)}
+		if !v.isBrief() {
+			item.Text = StatusWord(c.Status) + ": " + item.Text
+		}
+		if c.Run != "" {
+			item.Link = v.link(filepath.Join(r.Dir, c.Run), "")
+		}
+		list.Items = append(list.Items, item)
+		if repeat := v.command("repeat", ReplayCommand(r, c)); repeat.Text != "" && c.Status == results.Failed && v.Page == nil {
+			all, list.Items = append(all, list, repeat), nil
 		}
 	}
-	if len(lines) > most {
-		lines = append(lines[:most-1], "- and more: see the report")
+	all = append(all, list, document.Paragraph{Text: more})
+	if link := v.link(r.Dir, r.Page); link != "" && r.Page != "" {
+		all = append(all, document.Paragraph{Text: "The full report", Link: link})
 	}
-	_, err := io.WriteString(w, strings.Join(lines, "\n")+"\n")
-	return err
-}
-
-// Markdown writes the answer of each part, and all checks that did not pass.
-func (o Overview) Markdown(w io.Writer) error {
-	var b strings.Builder
-	b.WriteString(markdownLine(o.Heading(), o.Result) + "\n")
-	left := 0
-	add := func(text string) {
-		const room = 200 // for the line about omitted lines
-		if left > 0 || b.Len()+len(text) > MaxMarkdown-room {
-			left++
-			return
-		}
-		b.WriteString(text)
-	}
-	for _, p := range o.Leaves() {
-		if p != o.Result {
-			add("\n" + markdownLine(prose.Titled(p.Title()), p) + "\n")
-		}
-		add("\n")
-		for _, c := range Notable(p) {
-			line := "- " + StatusWord(c.Status) + ": " + md(checkWords(c))
-			if replay := ReplayCommand(p, c); replay != "" && c.Status == results.Failed {
-				line += "<br>repeat: " + mdCode(replay)
-			}
-			add(line + "\n")
-		}
-	}
-	if left > 0 {
-		fmt.Fprintf(&b, "\n*%s left out, because the report would be too long. The HTML report has them.*\n", count(left, "line"))
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return all
 }
 
 // JSON writes the same format as the function JSON, with the runs of all parts, and with the result.

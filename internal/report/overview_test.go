@@ -59,12 +59,12 @@ func manyParts(name string) *results.Result {
 
 func TestCommentOfParts(t *testing.T) {
 	var b strings.Builder
-	if err := (Overview{Result: manyParts("@all <b>")}).Comment(&b); err != nil {
+	if err := (View{Format: "comment"}).Overview(&b, manyParts("@all <b>")); err != nil {
 		t.Fatal(err)
 	}
-	lines := strings.Split(strings.TrimSpace(b.String()), "\n")
-	if len(lines) != 10 || !strings.HasPrefix(lines[0], "**FAILED**") || lines[2] != "  - &#64;all &lt;b&gt;" {
-		t.Errorf("expected ten lines, and first the failure as plain text:\n%s", &b)
+	lines := strings.Split(strings.TrimSpace(b.String()), "\n\n")
+	if len(lines) != 3 || !strings.HasPrefix(lines[0], "**FAILED**") || lines[2] != "- &#64;all &lt;b&gt;" {
+		t.Errorf("expected the answer, and only the failed part with its failure as plain text:\n%s", &b)
 	}
 }
 

@@ -238,3 +238,35 @@ func redraw(w io.Writer, line string) {
 	}
 	fmt.Fprint(w, "\r\x1b[K"+clean.Text(line))
 }
+
+// Status shows the progress of a search. On a terminal it redraws one line. Otherwise it writes a line
+// every ten seconds.
+type Status struct {
+	w     io.Writer
+	live  bool
+	width int
+	shown time.Time
+}
+
+// NewStatus returns a Status. live is set if w is a terminal of this width.
+func NewStatus(w io.Writer, live bool, width int) *Status { return &Status{w, live, width, time.Now()} }
+
+// Show calls line and shows its result, if it is time for that.
+func (s *Status) Show(line func() string) {
+	switch since := time.Since(s.shown); {
+	case s.live && since > 100*time.Millisecond:
+		redraw(s.w, clean.Line(line(), s.width-2))
+	case since > 10*time.Second:
+		fmt.Fprintln(s.w, line())
+	default:
+		return
+	}
+	s.shown = time.Now()
+}
+
+// Clear removes the line from a terminal.
+func (s *Status) Clear() {
+	if s.live {
+		redraw(s.w, "")
+	}
+}

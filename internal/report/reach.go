@@ -3,15 +3,12 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
 
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/scenario"
-	"lockchaos/internal/text/clean"
-	"lockchaos/internal/text/program"
 )
 
 // This file says how far an answer reaches: on which servers a lock ran, and with which tests.
@@ -49,54 +46,29 @@ func layoutWords(layout string) string {
 	return layout
 }
 
-// noteReach sets the topology and the basis of an answer.
-func (a *Answer) noteReach(rows []Row) {
-	var all, unused, caveats []string
+// reach returns the library of some runs, their topology, and the basis of their verdicts with the abilities that
+// none of them used.
+func reach(runs []*RunSummary) (library, topology, basis string) {
+	var topologies, unused, caveats []string
 	judged := false
-	for _, t := range runsOf(rows) {
+	for _, t := range runs {
 		if v := t.Verdict; v != nil && v.Counts.Grants > 0 {
 			if !judged {
 				unused, caveats, judged = slices.Clone(v.Unused), v.Caveats, true
 			}
 			unused = slices.DeleteFunc(unused, func(name string) bool { return !slices.Contains(v.Unused, name) })
-			a.Basis = cmp.Or(a.Basis, v.Basis)
+			basis = cmp.Or(basis, v.Basis)
 		}
-		a.library = cmp.Or(a.library, t.Library())
-		a.About = cmp.Or(a.library, a.About)
+		library = cmp.Or(library, t.Library())
 		if t.Lock != "" || t.System == locks.External { // the name of a built-in lock tells its topology
-			all = appendNew(all, t.topology())
+			topologies = appendNew(topologies, t.topology())
 		}
 	}
-	a.Topology = strings.Join(all, " and ")
+	parts := appendNew(nil, basis)
 	if len(unused) > 0 {
-		a.Basis = strings.Join(appendNew(nil, a.Basis, "declared by the adapter, but not tested: "+strings.Join(unused, ", ")), "; ")
+		parts = append(parts, "declared by the adapter, but not tested: "+strings.Join(unused, ", "))
 	}
-	for _, caveat := range caveats {
-		a.Basis = strings.Join(appendNew(nil, a.Basis, clean.Line(caveat, maxWords)), "; ")
-	}
-}
-
-// on returns the topology as the end of a sentence, or "".
-func (a *Answer) on() string {
-	if a.Topology == "" {
-		return ""
-	}
-	return " on " + a.Topology
-}
-
-// runsOf yields each run of some rows with its cell.
-func runsOf(rows []Row) func(func(*Cell, *RunSummary) bool) {
-	return func(yield func(*Cell, *RunSummary) bool) {
-		for _, r := range rows {
-			for _, c := range r.Cells {
-				for i := 0; c != nil && i < len(c.Runs); i++ {
-					if !yield(c, c.Runs[i]) {
-						return
-					}
-				}
-			}
-		}
-	}
+	return library, strings.Join(topologies, " and "), strings.Join(appendNew(parts, caveats...), "; ")
 }
 
 // appendNew appends the words that are not empty and not in the list yet.
@@ -107,36 +79,4 @@ func appendNew(list []string, words ...string) []string {
 		}
 	}
 	return list
-}
-
-// arrange marks the answers that leave the first screen, and those that must not be ranked.
-func arrange(all []*Answer) {
-	tested := slices.DeleteFunc(slices.Clone(all), func(a *Answer) bool { return a.Tone() == "" && len(a.Tried) > 0 && a.Compared == "" })
-	unlike := slices.ContainsFunc(tested, func(a *Answer) bool { return a.Compared == "" && !slices.Equal(a.tests(), tested[0].tests()) })
-	for _, a := range all {
-		a.Untested, a.unlike = len(tested) > 0 && !slices.Contains(tested, a), unlike
-	}
-}
-
-// tests returns the names of the scenarios without the lock, sorted.
-func (a *Answer) tests() []string {
-	var names []string
-	for _, q := range a.Questions {
-		names = append(names, path.Base(q.Scenario))
-	}
-	slices.Sort(names)
-	return names
-}
-
-// firstScreen returns the answers that a summary shows.
-func firstScreen(all []*Answer) []*Answer {
-	return slices.DeleteFunc(slices.Clone(all), func(a *Answer) bool { return a.Untested })
-}
-
-// NoRanking warns that the locks got different tests. It returns "" if they got the same.
-func NoRanking(all []*Answer) string {
-	if len(all) == 0 || !all[0].unlike {
-		return ""
-	}
-	return "Each lock got different tests, so this is not a ranking. " + program.Name() + " versus gives them the same faults."
 }

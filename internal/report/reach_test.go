@@ -16,23 +16,21 @@ func paused(system, name string, outcome checker.Outcome, findings ...checker.Fi
 	return &results.Saved{Assessment: a}
 }
 
-func briefly(w io.Writer, d *Digest) error { return Brief(w, d, 0) }
-
 func textOf(t *testing.T, write func(io.Writer, *Digest) error, runs ...*results.Saved) string {
 	t.Helper()
 	var b strings.Builder
 	if err := write(&b, NewDigest(runs)); err != nil {
 		t.Fatal(err)
 	}
-	return b.String()
+	return strings.Join(strings.Fields(b.String()), " ")
 }
 
 func TestKnownFaultIsNamedEverywhere(t *testing.T) {
 	late, fine := paused("lib", "late", checker.Violated, checker.Finding{ID: checker.FalseLease}), paused("lib", "fine", checker.Safe)
 	late.Lock, fine.Lock, late.Known = "lib", "lib", []string{checker.FalseLease}
-	for _, write := range []func(io.Writer, *Digest) error{briefly, Markdown, Comment, JUnit, JSON} {
+	for _, write := range []func(io.Writer, *Digest) error{briefly, inMarkdown, asComment, JUnit, JSON} {
 		got := textOf(t, write, late, fine)
-		if !strings.Contains(got, "known fault") || strings.Contains(got, "no difference") || strings.Contains(got, "as with a correct lock") || strings.Contains(got, "like every lock") {
+		if !strings.Contains(got, "known fault") || strings.Contains(got, "no difference") || strings.Contains(got, "as with a correct lock") {
 			t.Error(got)
 		}
 	}
@@ -57,20 +55,6 @@ func TestAnswerNamesTopology(t *testing.T) {
 			if got := textOf(t, briefly, run); !strings.Contains(got, " on "+want+".") {
 				t.Errorf("%s: %s", lock, got)
 			}
-		}
-	}
-}
-
-func TestUnlikeLocksAreNotRanked(t *testing.T) {
-	first := paused("first", "a", checker.Violated, checker.Finding{ID: checker.LostUpdate})
-	idle := &results.Saved{Assessment: assess("idle", baseline, "none", 1, checker.Safe)}
-	for _, write := range []func(io.Writer, *Digest) error{briefly, Comment} {
-		got := textOf(t, write, first, paused("second", "b", checker.Safe), idle)
-		if !strings.Contains(got, "chaos versus") || strings.Contains(got, "idle") || !strings.Contains(got, "in 1 run with a paused worker") {
-			t.Error(got)
-		}
-		if got := textOf(t, write, first, paused("second", "a", checker.Safe), idle); strings.Contains(got, "not a ranking") {
-			t.Error(got)
 		}
 	}
 }
@@ -103,12 +87,12 @@ func TestAnswerAboutFailovers(t *testing.T) {
 	lost.Lock, told.Lock = "lib", "lib"
 	lost.Verdict.Prevented, lost.Verdict.PreventedBy = true, "it waits"
 	lost.Manifest = &results.Manifest{Options: []byte(`{"about":"the master dies; more","faults":[{"fault":"failover"}]}`)}
-	got := strings.Join(strings.Fields(textOf(t, briefly, lost, told)), " ")
+	got := textOf(t, briefly, lost, told)
 	for _, want := range []string{
 		"no bug found in 2 runs, it prevented the loss of the lock in 1, a limit of its design showed in 1",
-		"What happens in a failover? lost-lock The master dies: prevented: it waits",
+		"What happens in a failover? - lost-lock (the master dies): prevented: it waits",
 	} {
-		if !strings.Contains(got, want) || strings.Contains(got, "correct lock") || strings.Contains(got, "like every lock") {
+		if !strings.Contains(got, want) || strings.Contains(got, "correct lock") {
 			t.Errorf("no %q in %s", want, got)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/oracle"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/testkit/golden"
 )
 
@@ -55,11 +57,24 @@ func withoutResult(d *Digest) *Digest {
 	return NewDigest(runs)
 }
 
+var (
+	briefly    = View{Format: "terminal"}.Write
+	verbosely  = View{Format: "verbose"}.Write
+	asComment  = View{Format: "comment"}.Write
+	inMarkdown = View{Format: "markdown"}.Write
+)
+
+func digestOf(as ...*results.Assessment) *Digest {
+	var runs []*results.Saved
+	for _, a := range as {
+		runs = append(runs, &results.Saved{Assessment: a})
+	}
+	return NewDigest(runs)
+}
+
 func formats() map[string]func(io.Writer, *Digest) error {
 	return map[string]func(io.Writer, *Digest) error{
-		"markdown": Markdown, "comment": Comment, "junit": JUnit, "json": JSON,
-		"terminal":          func(w io.Writer, d *Digest) error { return Terminal(w, d.Assessments(), "", 0) },
-		"brief":             func(w io.Writer, d *Digest) error { return Brief(w, d, 0) },
+		"markdown": inMarkdown, "comment": asComment, "junit": JUnit, "json": JSON, "terminal": verbosely, "brief": briefly,
 		"compare":           func(w io.Writer, d *Digest) error { return NewComparison(d, withoutResult(d)).Terminal(w) },
 		"compare, markdown": func(w io.Writer, d *Digest) error { return NewComparison(d, withoutResult(d)).Markdown(w) },
 		"compare, json":     func(w io.Writer, d *Digest) error { return NewComparison(d, withoutResult(d)).JSON(w) },
@@ -165,6 +180,7 @@ func TestHostileContent(t *testing.T) {
 			}
 			switch name {
 			case "markdown", "comment", "compare, markdown":
+				s = regexp.MustCompile("(?ms)^```\n.*?^```$").ReplaceAllString(s, "") // code shows no markup
 				for _, bad := range []string{"<script", "](http", "@all", "#1", "http:"} {
 					if strings.Contains(s, bad) {
 						t.Errorf("%q is not escaped", bad)
@@ -200,17 +216,17 @@ func TestMarkdownIsShort(t *testing.T) {
 		runs = append(runs, s)
 	}
 	var b bytes.Buffer
-	if err := Markdown(&b, NewDigest(runs)); err != nil {
+	if err := inMarkdown(&b, NewDigest(runs)); err != nil {
 		t.Fatal(err)
 	}
-	if b.Len() > MaxMarkdown || !strings.Contains(b.String(), "left out") {
+	if b.Len() > document.MaxMarkdown || !strings.Contains(b.String(), "left out") {
 		t.Errorf("%d bytes, and it ends: %s", b.Len(), b.String()[b.Len()-200:])
 	}
 	b.Reset()
 	if err := formats()["compare, markdown"](&b, NewDigest(runs)); err != nil {
 		t.Fatal(err)
 	}
-	if b.Len() > MaxMarkdown || strings.Contains(b.String(), "left out") == (strings.Count(b.String(), "\n| ") > 3000) {
+	if b.Len() > document.MaxMarkdown || strings.Contains(b.String(), "left out") == (strings.Count(b.String(), "\n| ") > 3000) {
 		t.Errorf("the comparison has %d bytes, and ends: %s", b.Len(), b.String()[b.Len()-200:])
 	}
 }

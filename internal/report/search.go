@@ -1,12 +1,8 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
-	"io"
 	"slices"
-	"strings"
-	"time"
 
 	"lockchaos/checker"
 	"lockchaos/internal/engine/results"
@@ -25,15 +21,6 @@ func (d *Digest) Search() *results.Search {
 		s = t.Manifest.Search
 	}
 	return s
-}
-
-// SearchNotes returns the notes of the search. The first says why it is incomplete, unless its answer does.
-func (d *Digest) SearchNotes() []string {
-	s := d.Search()
-	if d.Missing == "" || d.Missing == s.Answer {
-		return s.Notes
-	}
-	return append([]string{"INCONCLUSIVE: " + clean.Line(d.Missing, maxWords) + "."}, s.Notes...)
 }
 
 // found returns the finding for which a search has saved the run, or nil.
@@ -157,7 +144,7 @@ func (t *RunSummary) bug() *results.Bug {
 func (d *Digest) byBug() []*RunSummary {
 	return slices.DeleteFunc(slices.Clone(d.Runs), func(t *RunSummary) bool {
 		b := t.bug()
-		return b != nil && d.RunOf(*b) != nil && d.RunOf(*b) != t
+		return b != nil && d.runOf(*b) != nil && d.runOf(*b) != t
 	})
 }
 
@@ -176,128 +163,30 @@ func bugLines(b *results.Bug) []string {
 	return lines
 }
 
-// Causes writes the answer of a search with the whole trace of each cause.
-func Causes(w io.Writer, d *Digest, width int) error {
-	a := newSearchAnswer(d, width)
-	_, err := io.WriteString(w, clean.Text(a.head()+a.entries(0)+"\n")+searchText(d, width, true))
-	return err
+// runOf returns the run that shows a bug best, or nil.
+func (d *Digest) runOf(b results.Bug) *RunSummary {
+	if i := slices.IndexFunc(d.Runs, func(t *RunSummary) bool { return t.Scenario == b.Run }); i >= 0 {
+		return d.Runs[i]
+	}
+	return nil
 }
 
-// briefSearch returns the first screen of a search. Only a whole one has all its bugs to show.
-func briefSearch(d *Digest, width int) string {
-	isMissing := func(b results.Bug) bool { return d.RunOf(b) == nil }
-	if s := d.Search(); s.Title == "" || slices.ContainsFunc(s.Bugs, isMissing) {
-		bugs := bugsOfRuns(d, width)
-		return bugs + searchText(d, width, bugs == "")
+// codeOf names the place of a bug in the user's code, if that is known.
+func codeOf(b results.Bug) string {
+	switch {
+	case b.File == "":
+		return ""
+	case b.Function == "":
+		return fmt.Sprintf(" See %s:%d.", b.File, b.Line)
 	}
-	return newSearchAnswer(d, width).text()
+	return fmt.Sprintf(" See %s:%d, in the function %s.", b.File, b.Line, b.Function)
 }
 
-// screenWidth returns the width at which to wrap a text. width is that of the terminal, or 0 if it is unknown.
-func screenWidth(width int) int { return min(cmp.Or(width, briefWidth), briefWidth) }
-
-// bugsOfRuns says what triggers the bug of each run in d, and how to fix it.
-func bugsOfRuns(d *Digest, width int) (text string) {
-	for _, t := range d.byBug() {
-		if t.bug() == nil || t.cause().Accepted {
-			continue
-		}
-		for _, line := range bugLines(t.bug()) {
-			text += hanging(screenWidth(width), "", 2, line)
-		}
-		text += "\n"
+// BriefSteps returns the calls and faults of a run of a search that lead to its bug, in at most most steps.
+func (t *RunSummary) BriefSteps(most int) []sequence.Step {
+	h, err := t.History()
+	if f := t.found(); err == nil && f != nil && len(f.Events) > 0 {
+		return sequence.Brief(h, t.foundWithHarm(h), t.wrongStep(h), most)
 	}
-	return text
-}
-
-// searchText shows the steps of each bug, and says how far the search went. withCauses adds our names for each run.
-func searchText(d *Digest, width int, withCauses bool) string {
-	wide, text := screenWidth(width), ""
-	for _, t := range d.Runs {
-		broken := t.Broken()
-		if broken == "" || t.cause().Accepted { // the notes name the accepted causes
-			continue
-		}
-		if text != "" {
-			broken = "Also " + broken
-		}
-		text += hanging(wide, "", 2, broken)
-		for _, line := range t.CauseLines() {
-			if withCauses || strings.HasPrefix(line, "known: ") {
-				text += hanging(wide, "", 2, line)
-			}
-		}
-		text += sequence.Text(t.Steps()) + "repeat: " + t.Repeat + "\n"
-		text += "to check a fix: " + t.Repeat + " --lock YOUR_FIXED_LOCK\n"
-		if only := t.cause().Only; only != "" && withCauses {
-			text += "to search only this case again: add --only " + clean.Line(only, maxWords) + " to explore\n"
-		}
-		text += "\n"
-	}
-	for _, line := range append([]string{d.Search().Answer}, d.SearchNotes()...) {
-		text += hanging(wide, "", 2, line)
-	}
-	return clean.Text(text)
-}
-
-// searchMarkdown writes the answer of a search, and a line for each fault. steps adds their commands.
-func searchMarkdown(w io.Writer, d *Digest, steps bool) error {
-	const most = 8 // a comment has at most ten lines
-	text := md(d.Search().Answer) + " " + md(strings.Join(append(d.ElectionLines(), d.SearchNotes()...), " ")) + "\n"
-	if headline := d.SearchHeadline(); headline != "" {
-		text = "**" + md(headline) + "** " + text
-	}
-	runs := d.byBug()
-	if !steps {
-		runs = runs[:min(len(runs), most)]
-	}
-	for _, t := range runs {
-		switch broken := t.Broken(); {
-		case broken == "":
-		case steps:
-			block := clean.Text(strings.Join(slices.Concat(bugLines(t.bug()), t.CauseLines(), []string{""}), "\n") + sequence.Text(t.Steps()) + "repeat: " + t.Repeat)
-			if b := t.bug(); b != nil {
-				text += "\n## " + md(b.Name) + "\n"
-			}
-			text += "\n" + md(broken) + "\n\n    " + strings.ReplaceAll(block, "\n", "\n    ") + "\n"
-		case t.bug() != nil:
-			text += "- " + md(strings.Join(bugLines(t.bug()), " ")) + "\n"
-		default:
-			text += "- " + md(strings.TrimSpace(broken+" "+causeWords(t.cause()))) + "\n"
-		}
-	}
-	_, err := io.WriteString(w, text)
-	return err
-}
-
-// Status shows the progress of a search. On a terminal it redraws one line. Otherwise it writes a line
-// every ten seconds.
-type Status struct {
-	w     io.Writer
-	live  bool
-	width int
-	shown time.Time
-}
-
-// NewStatus returns a Status. live is set if w is a terminal of this width.
-func NewStatus(w io.Writer, live bool, width int) *Status { return &Status{w, live, width, time.Now()} }
-
-// Show calls line and shows its result, if it is time for that.
-func (s *Status) Show(line func() string) {
-	switch since := time.Since(s.shown); {
-	case s.live && since > 100*time.Millisecond:
-		redraw(s.w, clean.Line(line(), s.width-2))
-	case since > 10*time.Second:
-		fmt.Fprintln(s.w, line())
-	default:
-		return
-	}
-	s.shown = time.Now()
-}
-
-// Clear removes the line from a terminal.
-func (s *Status) Clear() {
-	if s.live {
-		redraw(s.w, "")
-	}
+	return nil
 }

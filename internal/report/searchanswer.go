@@ -1,155 +1,116 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"path"
 	"slices"
 	"strings"
 
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/document"
+	"lockchaos/internal/report/drawing"
 	"lockchaos/internal/report/sequence"
 	"lockchaos/internal/text/clean"
 )
 
-// answerLines is the room for the answer of a search. Two more lines name its files.
-const answerLines = 38
+// The most steps of a short trace.
+const longestTrace = 14
 
-// The bounds of the short trace.
-const shortestTrace, longestTrace = 7, 14
-
-// searchAnswer is the first screen of a search: what happens, what it takes, and what to do.
-type searchAnswer struct {
-	*Digest
-	width                  int
-	bugs, limits, accepted []results.Bug
-}
-
-func newSearchAnswer(d *Digest, width int) searchAnswer {
-	a := searchAnswer{Digest: d, width: screenWidth(width)}
-	for _, b := range d.Search().Bugs {
-		switch {
-		case b.Accepted:
-			a.accepted = append(a.accepted, b)
-		case b.Known.IsLimit():
-			a.limits = append(a.limits, b)
-		default:
-			a.bugs = append(a.bugs, b)
+// search is the answer of explore: what happens, what it takes, and what to do.
+func (v View) search(d *Digest) document.Document {
+	s := d.Search()
+	title, bugs := searchHeadline(d), slices.Clone(s.Bugs)
+	isWhole := s.Title != "" && !slices.ContainsFunc(bugs, func(b results.Bug) bool { return d.runOf(b) == nil })
+	if !isWhole { // one run of a search, or a search of d22906e1
+		title = "Test cases of " + d.Runs[0].System
+		bugs = slices.DeleteFunc(bugs, func(b results.Bug) bool {
+			return !slices.ContainsFunc(d.Runs, func(t *RunSummary) bool { return t.cause().Bug == b.Name })
+		})
+	}
+	bugs = slices.DeleteFunc(bugs, func(b results.Bug) bool { return b.Accepted && v.isBrief() }) // the notes name them
+	slices.SortStableFunc(bugs, func(a, b results.Bug) int { return cmp.Compare(kindOf(a), kindOf(b)) })
+	head := append([]document.Block{v.onTerminal(title)}, document.Paragraphs(document.Key, electionLines(s)...)...)
+	all := append([]document.Block{document.Details{IsTight: true, Blocks: head}}, v.bugs(bugs)...)
+	for i, b := range bugs {
+		if t := d.runOf(b); t != nil && (v.Page != nil || v.Format == "terminal" && isWhole && i == 0) {
+			all = append(all, v.trace(i+1, b, t))
 		}
 	}
-	return a
+	if !v.isBrief() || !isWhole {
+		for i, t := range d.Runs {
+			all = append(all, v.testCase(t, fmt.Sprint("run", i)))
+		}
+	}
+	return document.Document{Title: title, Blocks: append(all, v.searchReach(d, len(bugs) > 0)...)}
 }
 
-// SearchHeadline names the lock of a search and counts its bugs. It is "" for a search of d22906e1.
-func (d *Digest) SearchHeadline() string {
-	a, s := newSearchAnswer(d, 0), d.Search()
-	if s.Title == "" {
-		return ""
-	}
-	counts := []string{count(len(a.bugs), "bug")}
+// bugKind is the place of a bug in the answer.
+type bugKind int
+
+const (
+	newBug bugKind = iota
+	documentedLimit
+	acceptedBug
+)
+
+func kindOf(b results.Bug) bugKind {
 	switch {
-	case d.Missing != "" && a.bugs == nil:
-		counts[0] = "INCONCLUSIVE"
+	case b.Accepted:
+		return acceptedBug
+	case b.Known.IsLimit():
+		return documentedLimit
+	}
+	return newBug
+}
+
+// searchHeadline names the lock of a search and counts its bugs.
+func searchHeadline(d *Digest) string {
+	n := map[bugKind]int{}
+	for _, b := range d.Search().Bugs {
+		n[kindOf(b)]++
+	}
+	text := count(n[newBug], "bug")
+	switch {
+	case d.Missing != "" && n[newBug] == 0:
+		text = "INCONCLUSIVE"
 	case d.Missing != "":
-		counts[0] += " so far"
-	case a.bugs == nil && a.accepted != nil:
-		counts[0] = "no new bug"
-	case a.bugs == nil:
-		counts[0] = "no bug found"
+		text += " so far"
+	case n[newBug] == 0 && n[acceptedBug] > 0:
+		text = "no new bug"
+	case n[newBug] == 0:
+		text = "no bug found"
 	}
-	if a.limits != nil {
-		counts = append(counts, count(len(a.limits), "documented limit"))
+	if n[documentedLimit] > 0 {
+		text += ", " + count(n[documentedLimit], "documented limit")
 	}
-	if a.accepted != nil {
-		counts = append(counts, fmt.Sprint(len(a.accepted), " accepted"))
+	if n[acceptedBug] > 0 {
+		text += fmt.Sprintf(", %d accepted", n[acceptedBug])
 	}
-	return clean.Line(s.Title, maxWords) + ": " + strings.Join(counts, ", ") + "."
+	return clean.Line(d.Search().Title, maxWords) + ": " + text + "."
 }
 
-// RunOf returns the run that shows a bug best, or nil.
-func (d *Digest) RunOf(b results.Bug) *RunSummary {
-	if i := slices.IndexFunc(d.Runs, func(t *RunSummary) bool { return t.Scenario == b.Run }); i >= 0 {
-		return d.Runs[i]
-	}
-	return nil
-}
-
-// text says less about the later bugs until all fits.
-func (a searchAnswer) text() string {
-	n := len(a.bugs) + len(a.limits)
-	head, tail := a.head(), a.reach()
-	var entries string
-	room := 0
-	for cuts := 0; cuts <= 3*n; cuts++ {
-		entries = a.entries(cuts)
-		room = answerLines - strings.Count(head+entries+tail, "\n") - 4 // the trace has a heading, a command, and two empty lines
-		if room >= shortestTrace {
-			break
-		}
-	}
-	return clean.Text(head + entries + a.trace(min(room, longestTrace)) + tail)
-}
-
-func (a searchAnswer) head() string {
-	text := a.wrap(a.SearchHeadline())
-	for _, line := range a.ElectionLines() {
-		text += a.wrap(line)
-	}
-	return text
-}
-
-func (a searchAnswer) wrap(text string) string { return hanging(a.width, "", 2, text) }
-
-// entries lists the bugs and the limits. Each cut shortens one entry, from the last on. An entry that has had three
-// is only named.
-func (a searchAnswer) entries(cuts int) (text string) {
-	all := slices.Concat(a.bugs, a.limits)
-	var named []string
+// bugs lists the bugs. A brief view only names the later ones, because half of an advice can do harm.
+func (v View) bugs(all []results.Bug) []document.Block {
+	const mostBrief = 4
+	list, named := document.List{IsNumbered: true}, []string(nil)
 	for i, b := range all {
-		level := (cuts + i) / len(all)
-		if level >= 3 && i > 0 {
+		if v.isBrief() && i >= mostBrief {
 			named = append(named, b.Name)
 			continue
 		}
-		if level == 0 || i == 0 {
-			text += "\n"
-		}
-		text += a.entry(fmt.Sprintf("%d. ", i+1), b, level)
+		list.Items = append(list.Items, bugItem(map[bugKind]string{documentedLimit: "A documented limit, ", acceptedBug: "Accepted, "}[kindOf(b)], b))
 	}
-	if named != nil {
-		const mostChars = 400
-		text += a.wrap(clean.Line(fmt.Sprintf("… and %d more in the report: %s.", len(named), strings.Join(named, ", ")), mostChars))
+	if named == nil {
+		return []document.Block{list}
 	}
-	return text
+	return []document.Block{list, document.Paragraph{Text: fmt.Sprintf("… and %d more in the report: %s.", len(named), strings.Join(named, ", "))}}
 }
 
-func (a searchAnswer) entry(head string, b results.Bug, cuts int) string {
-	name := b.Name
-	if b.Known.IsLimit() {
-		name = "A documented limit, " + name
-	}
-	line := func(head, text string) string { return hanging(a.width, head, 3, clean.Line(text, maxWords)) }
-	toDo := ""
-	if b.Remedy != "" {
-		toDo = line("   ", "To do: "+b.Remedy)
-	}
-	switch cuts {
-	case 0:
-		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+knownAs(b)) + line("   ", "Trigger: "+b.Takes+".") + toDo
-	case 1:
-		return line(head, name+": "+b.Harm+". "+b.Summary+codeOf(b)+" Trigger: "+b.Takes+".") + toDo
-	}
-	return line(head, name+": "+b.Harm+"."+codeOf(b)+" Trigger: "+b.Takes+".") + toDo // half of a fix can do harm
-}
-
-// codeOf names the place of a bug in the user's code, if that is known.
-func codeOf(b results.Bug) string {
-	switch {
-	case b.File == "":
-		return ""
-	case b.Function == "":
-		return fmt.Sprintf(" See %s:%d.", b.File, b.Line)
-	}
-	return fmt.Sprintf(" See %s:%d, in the function %s.", b.File, b.Line, b.Function)
+func bugItem(lead string, b results.Bug) document.Item {
+	lines := bugLines(&b)
+	return document.Item{Text: lead + lines[0] + knownAs(b), Parts: lines[1:]}
 }
 
 func knownAs(b results.Bug) string {
@@ -162,48 +123,89 @@ func knownAs(b results.Bug) string {
 	return " Known as " + b.Known.Name + "."
 }
 
-// trace shows how the worst bug happens.
-func (a searchAnswer) trace(room int) string {
-	all := slices.Concat(a.bugs, a.limits)
-	if len(all) == 0 || a.RunOf(all[0]) == nil {
-		return ""
+// trace shows the steps that lead to a bug.
+func (v View) trace(number int, b results.Bug, t *RunSummary) document.Details {
+	summary := fmt.Sprintf("How bug %d happens (-v and the report show every step):", number)
+	var sightings document.Paragraph
+	if v.Page != nil {
+		summary = fmt.Sprintf("How bug %d happens: %s", number, b.Name)
+		sightings = document.Paragraph{Style: document.Aside, Text: fmt.Sprintf("Sightings: %d. Triggers: %s. Harms: %s. Causes: %s.",
+			b.Count, strings.Join(b.Triggers, ", "), strings.Join(b.Harms, ", "), strings.Join(b.Causes, ", "))}
 	}
-	t := a.RunOf(all[0])
-	return "\nHow bug 1 happens (-v and the report show every step):\n" + sequence.Text(t.BriefSteps(max(room, 3))) + "repeat: " + t.Repeat + "\n\n"
+	return document.Details{Summary: summary, IsTight: true, Blocks: []document.Block{v.steps(t.BriefSteps(longestTrace)), sightings, v.command("repeat", t.Repeat)}}
 }
 
-// Confirmed writes the bugs of a search that goes on, each with its short trace.
-func Confirmed(w io.Writer, d *Digest, width int) error {
-	a, text := newSearchAnswer(d, width), ""
-	for _, b := range d.Search().Bugs {
-		text += a.entry("Confirmed: ", b, 0) + sequence.Text(a.RunOf(b).BriefSteps(longestTrace)) + "\n"
+// steps draws a trace on a page, and lists it elsewhere. A comment has no room for it.
+func (v View) steps(all []sequence.Step) document.Block {
+	const caption = "Time runs downwards. An arrow is a command, with the reply of the node on its right. A dot is an answer of the lock to its caller. Orange rows are faults."
+	switch {
+	case len(all) == 0 || v.Format == "comment":
+		return document.Listing{}
+	case v.Page != nil:
+		return document.Figure{Pictures: []document.Picture{{SVG: drawing.Sequence(all)}}, Caption: caption, IsWide: true}
 	}
-	_, err := io.WriteString(w, clean.Text(text))
-	return err
+	return document.Listing{Text: sequence.Text(all)}
 }
 
-// reach says what was tried, with as many notes as fit.
-func (a searchAnswer) reach() string {
-	const mostLines = 7
-	text, notes := a.wrap(a.Search().Answer), a.SearchNotes()
-	room := answerLines - 2
-	if len(a.bugs)+len(a.limits) > 0 {
-		room = mostLines
+// testCase shows a saved run of a search with all its commands. Only a page shows one without a bug.
+func (v View) testCase(t *RunSummary, id string) document.Details {
+	broken := t.Broken()
+	if v.Page == nil && broken == "" || v.isBrief() && t.cause().Accepted {
+		return document.Details{}
 	}
-	for i, note := range notes {
-		if strings.Count(text+a.wrap(note), "\n") >= room {
-			return text + "-v shows " + count(len(notes)-i, "more note") + ".\n"
+	blocks := []document.Block{document.Paragraph{Text: broken}, document.List{Items: document.Items(t.CauseLines()...)}, v.steps(t.Steps()), v.command("repeat", t.Repeat)}
+	if broken != "" {
+		blocks = append(blocks, v.command("to check a fix", t.Repeat+" --lock YOUR_FIXED_LOCK"))
+	}
+	if only := t.cause().Only; only != "" {
+		blocks = append(blocks, v.command("to search only this case again", "add --only "+only+" to explore"))
+	}
+	return document.Details{
+		Summary: "Each step of the test case " + path.Base(t.Scenario), IsTight: true, IsFolded: t.bug() != nil,
+		Blocks: append(blocks, v.evidence(t, id)),
+	}
+}
+
+// searchReach says what a search has tried. A brief view leaves the room to the bugs, if there are any.
+func (v View) searchReach(d *Digest, hasBugs bool) []document.Block {
+	const mostBrief = 3
+	s := d.Search()
+	notes, more := s.Notes, ""
+	if d.Missing != "" && d.Missing != s.Answer {
+		notes = append([]string{"INCONCLUSIVE: " + d.Missing + "."}, notes...)
+	}
+	if v.Format == "terminal" && hasBugs {
+		notes, more = first(notes, mostBrief, "note")
+	}
+	all := document.Paragraphs(document.Aside, slices.Concat([]string{s.Answer}, notes, []string{v.hint(more).Text})...)
+	if v.Page == nil {
+		return all
+	}
+	var rows []document.Row
+	add := func(label string, l results.Level) {
+		row := document.Row{Label: label}
+		for _, n := range []any{l.Ran, l.Faulty, l.Diverged, l.Unclear, l.NotRun} {
+			row.Cells = append(row.Cells, document.Cell{Text: fmt.Sprint(n)})
 		}
-		text += a.wrap(note)
+		rows = append(rows, row)
 	}
-	return text
+	for faults, l := range s.Levels {
+		add(count(faults, "fault"), l)
+	}
+	if c := s.Callers; c.Total() > 0 {
+		add("generated callers, with 0 or 1 fault", c)
+	}
+	columns := []document.Column{{Name: "ran"}, {Name: "showed a bug"}, {Name: "diverged"}, {Name: "inconclusive"}, {Name: "not run", Variant: "estimate"}}
+	const limit = "A holder that overruns its lease, or a server that loses its data, breaks every lease lock. The search does not count these as faults of the lock."
+	all = append(all, document.Table{Corner: "test cases", Columns: columns, Groups: [][]document.Row{rows}}, document.Paragraph{Text: limit, Style: document.Aside})
+	return []document.Block{document.Details{Summary: "Reach", Blocks: all}}
 }
 
-// BriefSteps returns the calls and faults of a run of a search that lead to its bug, in at most most steps.
-func (t *RunSummary) BriefSteps(most int) []sequence.Step {
-	h, err := t.History()
-	if f := t.found(); err == nil && f != nil && len(f.Events) > 0 {
-		return sequence.Brief(h, t.foundWithHarm(h), t.wrongStep(h), most)
+// Confirmed shows the bugs of a search that goes on, each with its short trace.
+func (v View) Confirmed(w io.Writer, d *Digest) error {
+	var all []document.Block
+	for _, b := range d.Search().Bugs {
+		all = append(all, document.List{Items: []document.Item{bugItem("Confirmed: ", b)}}, v.steps(d.runOf(b).BriefSteps(longestTrace)))
 	}
-	return nil
+	return v.write(w, document.Document{Blocks: all})
 }

@@ -9,22 +9,32 @@ import (
 	"lockchaos/internal/engine/results"
 )
 
-func answerOf(bugs ...results.Bug) string {
+func answerOf(t *testing.T, bugs ...results.Bug) string {
 	search := &results.Search{Title: "a lock, lease 1s", Answer: strings.Repeat("It ran. ", 30), Bugs: bugs}
 	for range 12 {
 		search.Notes = append(search.Notes, strings.Repeat("A note. ", 15))
 	}
 	run := &RunSummary{Saved: &results.Saved{Assessment: &results.Assessment{}, Manifest: &results.Manifest{Search: search}}}
 	run.Scenario, run.Verdict = "run", &checker.Verdict{}
-	return newSearchAnswer(&Digest{Runs: []*RunSummary{run}}, 0).text()
+	for i := range bugs {
+		bugs[i].Run = run.Scenario
+	}
+	return screenOf(t, run)
 }
 
-func TestAnswerFitsOneScreen(t *testing.T) {
+func screenOf(t *testing.T, run *RunSummary) string {
+	var b strings.Builder
+	if err := briefly(&b, &Digest{Runs: []*RunSummary{run}}); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestAnswerNamesEachBugAndStaysShort(t *testing.T) {
 	var bugs []results.Bug
 	for n := range 24 {
-		text := answerOf(bugs...)
-		trace := min(n, 1) * (shortestTrace + 4) // these bugs have no run to show
-		if lines := strings.Count(text, "\n"); lines+trace > answerLines {
+		text := answerOf(t, bugs...)
+		if lines := strings.Count(text, "\n"); lines > 40 {
 			t.Fatalf("%d bugs take %d lines:\n%s", n, lines, text)
 		}
 		if n > 0 && !strings.Contains(text, "1. bug-0: two holders.") || n > 1 && !strings.Contains(text, fmt.Sprintf(": %d bugs.\n", n)) {
@@ -42,7 +52,7 @@ func TestAnswerFitsOneScreen(t *testing.T) {
 }
 
 func TestLimitsAndAcceptedBugsStandApart(t *testing.T) {
-	text := answerOf(results.Bug{Name: "by-design", Known: &results.KnownBug{Kind: "limit"}}, results.Bug{Name: "old", Accepted: true}, results.Bug{Name: "new"})
+	text := answerOf(t, results.Bug{Name: "by-design", Known: &results.KnownBug{Kind: "limit"}}, results.Bug{Name: "old", Accepted: true}, results.Bug{Name: "new"})
 	for _, want := range []string{": 1 bug, 1 documented limit, 1 accepted.", "1. new:", "2. A documented limit, by-design:"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in:\n%s", want, text)
@@ -58,8 +68,8 @@ func TestOneRunOfASearchSaysWhatToDo(t *testing.T) {
 	}}
 	run := &RunSummary{Saved: &results.Saved{Assessment: &results.Assessment{}, Manifest: &results.Manifest{Search: search}}}
 	run.Scenario, run.Verdict = "run", &checker.Verdict{}
-	text := briefSearch(&Digest{Runs: []*RunSummary{run}}, 0)
-	if !strings.Contains(text, "Trigger: a pause.\nTo do: Compare the owner.\n") || strings.Contains(text, "Set an expiry.") {
+	text := screenOf(t, run)
+	if !strings.Contains(text, "Trigger: a pause.\n   - To do: Compare the owner.\n") || strings.Contains(text, "Set an expiry.") {
 		t.Error(text)
 	}
 }

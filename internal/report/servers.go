@@ -24,5 +24,5 @@ func (d *Digest) serverLine() string {
 	if slices.Sort(all); len(all) == 0 {
 		return ""
 	}
-	return "servers: " + strings.Join(all, ", ") + "\n"
+	return "servers: " + strings.Join(all, ", ")
 }

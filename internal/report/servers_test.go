@@ -8,8 +8,8 @@ import (
 
 func TestServerLine(t *testing.T) {
 	for version, want := range map[string]string{
-		"Valkey server v=8.0.1 sha=00000000:0 malloc=jemalloc-5.3.0 bits=64":          "servers: Valkey 8.0.1\n",
-		"valkey 9.0.0, not started by this program (a); Redis server v=7.0.15 (b, c)": "servers: Redis 7.0.15, Valkey 9.0.0\n",
+		"Valkey server v=8.0.1 sha=00000000:0 malloc=jemalloc-5.3.0 bits=64":          "servers: Valkey 8.0.1",
+		"valkey 9.0.0, not started by this program (a); Redis server v=7.0.15 (b, c)": "servers: Redis 7.0.15, Valkey 9.0.0",
 		"": "",
 	} {
 		run := &RunSummary{Saved: &results.Saved{Assessment: &results.Assessment{}, Manifest: &results.Manifest{Machine: results.Machine{Redis: version}}}}

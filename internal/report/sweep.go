@@ -11,67 +11,58 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/stats"
-	"lockchaos/internal/text/clean"
 )
 
-// Sweep writes the findings of a sweep by kind, each with its first failing seed.
-func Sweep(w io.Writer, s *runner.Sweep) error {
-	var b strings.Builder
+// Sweep shows the findings of a sweep by kind, each with its first failing seed.
+func (v View) Sweep(w io.Writer, s *runner.Sweep) error {
+	var all []document.Block
 	for _, t := range s.Tallies {
-		writeTally(&b, t)
+		all = append(all, v.seeds(t))
 	}
-	fmt.Fprintf(&b, "\n%s of %.0f simulated seconds in %.1f s", count(s.Done, "run"), s.Simulated, s.Took)
+	took := fmt.Sprintf("%s of %.0f simulated seconds in %.1f s", count(s.Done, "run"), s.Simulated, s.Took)
 	if s.Took > 0 {
-		fmt.Fprintf(&b, ": %.0f times real time", s.Simulated/s.Took)
+		took += fmt.Sprintf(": %.0f times real time", s.Simulated/s.Took)
 	}
-	b.WriteByte('\n')
-	switch {
-	case s.Merged != nil:
-		merged(&b, s.Merged)
-	case s.Done < s.Planned:
-		fmt.Fprintf(&b, "INTERRUPTED: %d of %s not done\n", s.Planned-s.Done, count(s.Planned, "run"))
+	all = append(all, document.Paragraph{Text: took, Style: document.Aside})
+	if s.Merged != nil {
+		all = append(all, shards(s.Merged)...)
+	} else if s.Done < s.Planned {
+		all = append(all, document.Paragraph{Lead: "INTERRUPTED", Text: fmt.Sprintf("%d of %s not done", s.Planned-s.Done, count(s.Planned, "run")), Tone: document.Unclear})
 	}
-	_, err := io.WriteString(w, clean.Text(b.String()))
-	return err
+	return v.write(w, document.Document{Blocks: all})
 }
 
 // Merged lists the shards of a merged result, and the missing ones.
 func Merged(w io.Writer, m *results.Merged) error {
-	var b strings.Builder
-	merged(&b, m)
-	_, err := io.WriteString(w, clean.Text(b.String()))
-	return err
+	return document.Document{Blocks: shards(m)}.Terminal(w, document.Screen, 0)
 }
 
-func merged(b *strings.Builder, m *results.Merged) {
-	fmt.Fprintf(b, "merged from %d of %s: %s\n", len(m.From), count(m.Of, "shard"), strings.Join(m.From, ", "))
+func shards(m *results.Merged) []document.Block {
+	lines := []string{fmt.Sprintf("merged from %d of %s: %s", len(m.From), count(m.Of, "shard"), strings.Join(m.From, ", "))}
 	if len(m.Ignored) > 0 {
-		fmt.Fprintf(b, "ignored, because another copy of the shard counts: %s\n", strings.Join(m.Ignored, ", "))
+		lines = append(lines, "ignored, because another copy of the shard counts: "+strings.Join(m.Ignored, ", "))
 	}
 	if len(m.Commits) > 0 {
-		fmt.Fprintf(b, "from different commits: %s\n", strings.Join(m.Commits, ", "))
+		lines = append(lines, "from different commits: "+strings.Join(m.Commits, ", "))
 	}
-	if len(m.Missing) == 0 {
-		return
-	}
-	fmt.Fprintf(b, "MISSING results of %d of %s:\n", len(m.Missing), count(m.Of, "shard"))
 	const most = 20
-	for i, words := range m.Missing {
-		if i == most {
-			fmt.Fprintf(b, "  and %d more\n", len(m.Missing)-most)
-			break
-		}
-		fmt.Fprintf(b, "  %s\n", words)
-	}
+	missing, more := first(m.Missing, most, "shard")
+	title := fmt.Sprintf("MISSING results of %d of %s:", len(m.Missing), count(m.Of, "shard"))
+	return append(document.Paragraphs(document.Aside, lines...), document.List{Title: title, Items: append(document.Items(missing...), document.Items(more)...)})
 }
 
-func writeTally(b *strings.Builder, t *runner.Tally) {
-	fmt.Fprintf(b, "\n%s guard %s on sim: %s, %d safe, %d broken, %d inconclusive", t.Scenario, t.Guard, count(t.Seeds, "seed"), t.Safe, t.Violated, t.Inconclusive)
+// seeds says what the seeds of one scenario and guard have found.
+func (v View) seeds(t *runner.Tally) document.Details {
+	summary := fmt.Sprintf("%s guard %s on sim: %s, %d safe, %d broken, %d inconclusive", t.Scenario, t.Guard, count(t.Seeds, "seed"), t.Safe, t.Violated, t.Inconclusive)
 	if t.Failed > 0 {
-		fmt.Fprintf(b, ", %d failed", t.Failed)
+		summary += fmt.Sprintf(", %d failed", t.Failed)
 	}
-	b.WriteByte('\n')
+	all := []document.Block{document.Paragraph{Text: summary}}
+	add := func(repeat, format string, args ...any) {
+		all = append(all, document.List{Items: document.Items(fmt.Sprintf(format, args...))}, v.command("repeat", repeat))
+	}
 	kinds := slices.SortedFunc(maps.Values(t.Kinds), func(a, c *runner.KindTally) int {
 		return cmp.Or(cmp.Compare(c.Seeds, a.Seeds), cmp.Compare(a.Kind, c.Kind))
 	})
@@ -80,17 +71,18 @@ func writeTally(b *strings.Builder, t *runner.Tally) {
 		if k.Contained {
 			held = ", made harmless by the guard"
 		}
-		fmt.Fprintf(b, "  %s in %s, first in seed %d%s\n    %s\n    repeat: %s\n", k.Kind, count(k.Seeds, "seed"), k.First.Seed, held, k.Words, k.First.Repeat)
+		add(k.First.Repeat, "%s in %s, first in seed %d%s: %s", k.Kind, count(k.Seeds, "seed"), k.First.Seed, held, k.Words)
 	}
 	if s := t.FirstInconclusive; s != nil {
-		fmt.Fprintf(b, "  inconclusive, first in seed %d: %s\n    repeat: %s\n", s.Seed, strings.Join(s.Reasons, "; "), s.Repeat)
+		add(s.Repeat, "inconclusive, first in seed %d: %s", s.Seed, strings.Join(s.Reasons, "; "))
 	}
 	if s := t.FirstFailed; s != nil {
-		fmt.Fprintf(b, "  failed, first in seed %d: %s\n    repeat: %s\n", s.Seed, s.Error, s.Repeat)
+		add(s.Repeat, "failed, first in seed %d: %s", s.Seed, s.Error)
 	}
 	for _, s := range t.Unstable {
-		fmt.Fprintf(b, "  NOT REPEATABLE: a second run of seed %d had a different history. This is a bug in the simulation\n", s.Seed)
+		add("", "NOT REPEATABLE: a second run of seed %d had a different history. This is a bug in the simulation", s.Seed)
 	}
+	return document.Details{IsTight: true, Blocks: all}
 }
 
 // SweepDigest returns a digest of a sweep for a comparison. Each seed counts as a trial. The digest

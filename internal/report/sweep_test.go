@@ -44,7 +44,7 @@ func mergedSweep() *runner.Sweep {
 
 func TestSweep(t *testing.T) {
 	var b bytes.Buffer
-	if err := Sweep(&b, mergedSweep()); err != nil {
+	if err := (View{Format: "terminal"}).Sweep(&b, mergedSweep()); err != nil {
 		t.Fatal(err)
 	}
 	golden.Check(t, "testdata/sweep.txt", b.String())

@@ -59,10 +59,10 @@ func TestWrongLock(t *testing.T) {
 	says := func(want bool) {
 		t.Helper()
 		var b strings.Builder
-		if err := Brief(&b, NewDigest([]*results.Saved{{Assessment: a}}), 0); err != nil {
+		if err := briefly(&b, digestOf(a)); err != nil {
 			t.Fatal(err)
 		}
-		if text := strings.Join(strings.Fields(b.String()), " "); strings.Contains(text, "lock alone w1 extended the lock of w2 at 4648.6 ms; a correct lock never does. Broken (lost-update): w1 went on. 1 update is lost. Blame: worker that continued without the lock") != want {
+		if text := strings.Join(strings.Fields(b.String()), " "); strings.Contains(text, "lock alone: w1 extended the lock of w2 at 4648.6 ms; a correct lock never does. Broken (lost-update): w1 went on. 1 update is lost. Blame: worker that continued without the lock") != want {
 			t.Errorf("expected %v:\n%s", want, b.String())
 		}
 	}
@@ -77,7 +77,7 @@ func TestTerminal(t *testing.T) {
 	for name, width := range map[string]int{"wide": 0, "narrow": 60} {
 		t.Run(name, func(t *testing.T) {
 			var b bytes.Buffer
-			if err := Terminal(&b, assessments(), "results/runs/x", width); err != nil {
+			if err := (View{Format: "verbose", Width: width}).Write(&b, digestOf(assessments()...)); err != nil {
 				t.Fatal(err)
 			}
 			golden.Check(t, "testdata/"+name+".golden", b.String())
@@ -117,7 +117,7 @@ func TestShare(t *testing.T) {
 		}
 	}
 	var b bytes.Buffer
-	if err := Terminal(&b, []*results.Assessment{good}, "", 0); err != nil || !strings.Contains(b.String(), "\n1 run on local servers: 1 safe") {
+	if err := verbosely(&b, digestOf(good)); err != nil || !strings.Contains(b.String(), "- 1 run on local servers: 1 safe") {
 		t.Errorf("%v\n%s", err, b.String())
 	}
 }
@@ -169,15 +169,15 @@ func TestBrief(t *testing.T) {
 	}
 	for name, runs := range map[string][]*results.Saved{"brief": savedRuns(), "brief-one": savedRuns()[:3], "brief-many": many} {
 		var b bytes.Buffer
-		if err := Brief(&b, NewDigest(runs), 0); err != nil {
+		if err := briefly(&b, NewDigest(runs)); err != nil {
 			t.Fatal(err)
 		}
-		if n := strings.Count(b.String(), "\n"); n > 35 || strings.Contains(b.String(), "BROKEN") {
+		if n := strings.Count(b.String(), "\n"); n > 35 {
 			t.Errorf("%s has %d lines:\n%s", name, n, b.String())
 		}
 		golden.Check(t, "testdata/"+name+".golden", b.String())
 		b.Reset()
-		if err := Brief(&b, NewDigest(runs), 80); err != nil {
+		if err := (View{Format: "terminal", Width: 80}).Write(&b, NewDigest(runs)); err != nil {
 			t.Fatal(err)
 		}
 		for line := range strings.Lines(b.String()) {
@@ -198,10 +198,10 @@ func TestComplaintExplains(t *testing.T) {
 	a.Differences = []scenario.Difference{{Kind: scenario.Safety, Text: "silent-reacquire was found, but the scenario forbids it"}}
 	var b strings.Builder
 	runs := []*results.Saved{{Assessment: a}, {Assessment: assess("mine", "baseline", "none", 1, checker.Safe)}}
-	if err := Brief(&b, NewDigest(runs), 0); err != nil {
+	if err := briefly(&b, NewDigest(runs)); err != nil {
 		t.Fatal(err)
 	}
-	if want := "lost-update: " + why + ". 1 update is lost\n"; !strings.Contains(b.String(), want) {
+	if want := "lost-update: " + why + ". 1 update is lost"; !strings.Contains(strings.Join(strings.Fields(b.String()), " "), want) {
 		t.Errorf("%q is missing:\n%s", want, b.String())
 	}
 }

@@ -28,7 +28,7 @@ func TestDistrust(t *testing.T) {
 	}
 	run.Trust.Doubts = append(run.Trust.Doubts, "the control is violated")
 	var b bytes.Buffer
-	if err := Terminal(&b, as, "", 0); err != nil {
+	if err := verbosely(&b, digestOf(as...)); err != nil {
 		t.Fatal(err)
 	}
 	golden.Check(t, "testdata/distrust.golden", b.String())

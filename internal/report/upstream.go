@@ -14,9 +14,11 @@ import (
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/sequence"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/markdown"
 	"lockchaos/internal/text/redact"
 	"lockchaos/internal/text/targets"
 )
@@ -86,9 +88,10 @@ type savedLock struct {
 }
 
 type savedOptions struct {
-	Lock    savedLock
-	Subject *savedLock // in place of Lock, for a search
-	Faults  []struct{ Fault string }
+	Lock     savedLock
+	Subject  *savedLock // in place of Lock, for a search
+	Faults   []struct{ Fault string }
+	Workload struct{ Kind string }
 }
 
 func (t *RunSummary) options() (o savedOptions) {
@@ -282,16 +285,12 @@ func (u *upstream) versions() string {
 	}
 	lines = append(lines, u.Verdict.Caveats...)
 	lines = append(lines, "servers: "+strings.Join(appendNew(serversOf(u.RunSummary), u.nodes(), worldWords[u.World]), ", "), fmt.Sprintf("lockchaos: commit %s, on %s", cmp.Or(m.Commit, "unknown"), m.OS))
+	for _, version := range u.Manifest.Adapter {
+		lines = append(lines, "adapter: "+version)
+	}
 	text := ""
 	for _, line := range lines {
 		text += "- " + md(line) + "\n"
-	}
-	return text + adapterList(u.Manifest.Adapter)
-}
-
-func adapterList(versions []string) (text string) {
-	for _, version := range versions {
-		text += "- adapter: " + md(version) + "\n"
 	}
 	return text
 }
@@ -327,12 +326,15 @@ func (u *upstream) details(commands string, scripts []string) {
 		if i > 0 {
 			part = fmt.Sprintf("\nScript %d:\n", i) + part
 		}
-		if u.Len()+len(part) > MaxMarkdown-room {
+		if u.Len()+len(part) > document.MaxMarkdown-room {
 			part = "\n*A part is left out, because the report would be too long. The history of the run has it.*\n"
 		}
-		if u.Len()+len(part) < MaxMarkdown-room/2 {
+		if u.Len()+len(part) < document.MaxMarkdown-room/2 {
 			u.WriteString(part)
 		}
 	}
 	u.WriteString("\n</details>\n")
 }
+
+// md shortens a text, and escapes it for Markdown.
+func md(s string) string { return markdown.Text(clean.Line(s, maxWords)) }

@@ -181,7 +181,7 @@ func addReport(files map[string]content, repeat string) error {
 		files[path.Join(runFolder, name)] = content{data: data}
 	}
 	var b bytes.Buffer
-	err = report.Markdown(&b, report.NewDigest([]*results.Saved{run}))
+	err = report.View{Format: "markdown"}.Write(&b, report.NewDigest([]*results.Saved{run}))
 	files[reportFile] = content{data: b.Bytes()}
 	return err
 }

@@ -139,8 +139,8 @@ func (x *tab) checkRequests(t *testing.T, server string) {
 	}
 }
 
-// The first screen of a report about ten locks shows the answer for each lock and the start of the
-// matrix. The page does not scroll sideways.
+// The first screen of a report about ten locks shows the start of the table, which has a row for each
+// scenario. The page does not scroll sideways.
 func TestBatchInBrowser(t *testing.T) {
 	root := t.TempDir()
 	batch := saveRuns(t, root, "", "redlock/pause-after-acquire", "sentinel/pause-after-acquire", "redislock/pause-after-acquire",
@@ -151,8 +151,8 @@ func TestBatchInBrowser(t *testing.T) {
 	for _, size := range [][2]int64{{1300, 900}, {390, 844}} {
 		x.do(t, chromedp.EmulateViewport(size[0], size[1]))
 		x.do(t, chromedp.Navigate(s.URL+"/runs/"+batch+"/"))
-		if got := x.eval(t, `document.querySelectorAll(".answers tbody tr").length === 10 && document.documentElement.scrollWidth <= innerWidth && document.querySelector(".grid p").getBoundingClientRect().bottom < innerHeight`); got != "true" {
-			t.Errorf("at %d × %d, a lock is missing, or the page is too wide, or the matrix too low", size[0], size[1])
+		if got := x.eval(t, `document.querySelector("tbody").rows.length === 10 && document.documentElement.scrollWidth <= innerWidth && document.querySelector("tbody tr").getBoundingClientRect().bottom < innerHeight`); got != "true" {
+			t.Errorf("at %d × %d, a scenario is missing, or the page is too wide, or the table too low", size[0], size[1])
 		}
 	}
 	x.checkRequests(t, s.URL)
@@ -171,7 +171,7 @@ func TestReportInBrowser(t *testing.T) {
 			t.Fatal(err)
 		}
 		x.do(t, chromedp.Navigate(s.URL+"/runs/"+batch+"/"+k.Path()+"/"))
-		if got, want := x.eval(t, `document.querySelector("h1 .tag").className`), "tag "+string(a.Verdict.Outcome); got != want {
+		if got, want := x.eval(t, `document.querySelector("p .tag").className`), "tag "+string(a.Verdict.Outcome); got != want {
 			t.Errorf("guard %s: the page says %q, the verdict %q", guard, got, want)
 		}
 		text := x.eval(t, `document.body.textContent`)
@@ -310,7 +310,7 @@ func TestPlaygroundWithoutServer(t *testing.T) {
 
 // timeless returns the lines of a result without the parts that depend on the time and the machine.
 func timeless(result string) []string {
-	result = regexp.MustCompile(`<tr><td>(started|took|machine|program|libraries)</td><td>[^<]*</td></tr>|simulated here in \d+ ms`).ReplaceAllString(result, "")
+	result = regexp.MustCompile(`<li>(started|took|machine|program|libraries): [^<]*</li>\n|simulated here in \d+ ms`).ReplaceAllString(result, "")
 	return strings.Split(result, "\n")
 }
 

@@ -201,7 +201,7 @@ func TestReports(t *testing.T) {
 	batch := saveRuns(t, root, "")
 	run := "/runs/" + batch + "/single.pause-after-acquire/none/t1/"
 	s := server(t, root)
-	expectText(t, "a batch", page(t, s, "/runs/"+batch+"/"), "All results", `href="./single.pause-after-acquire/none/t1/report.html"`, "not <script")
+	expectText(t, "a batch", page(t, s, "/runs/"+batch+"/"), "3 of 3 runs", `href="./single.pause-after-acquire/none/t1/report.html"`, "not <script")
 	body := page(t, s, run)
 	expectText(t, "a run", body, "stale-holder", `href="./history.jsonl.gz"`, "<svg", "not "+root)
 	if again := page(t, s, run+"report.html"); again != body {
@@ -242,7 +242,7 @@ func TestPlayground(t *testing.T) {
 		"outcome: violated, findings: [lost-update, stale-holder, stale-write]", "The simulation")
 	c := play.StaleHolder()
 	c.Guard, c.Seed = "fence", 5
-	expectText(t, "with a fence", page(t, s, "/playground?"+c.Query()), `data-outcome="safe"`, `<option selected>fence</option>`, "stale operations refused: 1", "--seed 5", "seed</td><td>5</td>", `download="playground.yaml">`)
+	expectText(t, "with a fence", page(t, s, "/playground?"+c.Query()), `data-outcome="safe"`, `<option selected>fence</option>`, "stale operations refused: 1", "--seed 5", "<li>seed: 5</li>", `download="playground.yaml">`)
 	c.Lock = "redsync-single"
 	for path, want := range map[string]int{"/playground?": 422, "/playground/result?": 200} {
 		if code, _, body := request(t, s, path+c.Query(), here); code != want || !strings.Contains(body, "fence needs a fencing token, but redsync-single mints none") {

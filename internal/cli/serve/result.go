@@ -46,7 +46,7 @@ func (s *server) withoutRuns(w http.ResponseWriter, root *os.Root, dir string, r
 		}
 	}
 	var b bytes.Buffer
-	if err := page.Overview(&b, r, r.Dir); err != nil {
+	if err := page.View(r.Dir).Overview(&b, r); err != nil {
 		showError(w, http.StatusInternalServerError, err)
 		return
 	}

@@ -31,7 +31,7 @@ var files embed.FS
 var tmpl = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Funcs(template.FuncMap{
 		"plain": plain, "word": word, "when": when, "field": newField, "program": program.Name,
-		"status": report.StatusWord, "answer": report.AnswerWords, "tone": page.Tone,
+		"status": report.StatusWord, "answer": report.AnswerWords, "tone": report.Tone,
 	}).ParseFS(files, "web/*.tmpl"))
 })
 

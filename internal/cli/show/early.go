@@ -8,7 +8,6 @@ import (
 
 	"lockchaos/internal/commands/explore"
 	"lockchaos/internal/engine/libraries/bugs"
-	"lockchaos/internal/report"
 )
 
 // KnownBugs prints what our list has for the library of a host. It prints nothing for any other host.
@@ -45,5 +44,7 @@ func ConfirmedBug(w io.Writer, found *explore.Result) error {
 	if err != nil {
 		return err
 	}
-	return report.Confirmed(w, d, Columns(w))
+	err = RenderingOf("terminal").view(w).Confirmed(w, d)
+	fmt.Fprintln(w)
+	return err
 }

@@ -9,43 +9,53 @@ import (
 	"lockchaos/internal/report/page"
 )
 
-// rendering is one format of a report.
+// rendering is one format of a report, with the name of its file in the folder of a result.
 type rendering struct {
 	Format, File string
 	Verbose      bool
-	// Write renders d. base is the directory of the file, or "" for standard output.
-	Write func(w io.Writer, d *report.Digest, base string) error
-	// overview renders a result of any kind. listsRuns is set if it needs the saved runs of the parts.
-	overview  func(w io.Writer, o report.Overview, base string) error
-	listsRuns bool
 }
 
-// Renderings returns all formats. file is the name of the saved report in a batch directory.
+// Renderings returns all formats.
 func Renderings() []rendering {
 	return []rendering{
-		{
-			Format: "terminal", File: "report.txt",
-			Write:    func(w io.Writer, d *report.Digest, _ string) error { return report.Brief(w, d, Columns(w)) },
-			overview: func(w io.Writer, o report.Overview, _ string) error { return o.Terminal(w, Columns(w)) },
-		},
-		{
-			Format: "html", File: page.File, Write: page.Write,
-			overview: func(w io.Writer, o report.Overview, base string) error { return page.Overview(w, o.Result, base) },
-		},
-		textRendering("markdown", "report.md", report.Markdown, report.Overview.Markdown, false),
-		textRendering("comment", "report.comment.md", report.Comment, report.Overview.Comment, false),
-		textRendering("junit", "report.junit.xml", report.JUnit, report.Overview.JUnit, true),
-		textRendering("json", "report.json", report.JSON, report.Overview.JSON, true),
+		{Format: "terminal", File: "report.txt"}, {Format: "html", File: page.File}, {Format: "markdown", File: "report.md"},
+		{Format: "comment", File: "report.comment.md"}, {Format: "junit", File: "report.junit.xml"}, {Format: "json", File: "report.json"},
 	}
 }
 
-// textRendering returns a format without links.
-func textRendering(format, file string, runs func(io.Writer, *report.Digest) error, overview func(report.Overview, io.Writer) error, listsRuns bool) rendering {
-	return rendering{
-		Format: format, File: file, listsRuns: listsRuns,
-		Write:    func(w io.Writer, d *report.Digest, _ string) error { return runs(w, d) },
-		overview: func(w io.Writer, o report.Overview, _ string) error { return overview(o, w) },
+// Write renders runs. base is the directory of the file, or "" for standard output.
+func (r rendering) Write(w io.Writer, d *report.Digest, base string) error {
+	switch r.Format {
+	case "html":
+		return page.Write(w, d, base)
+	case "junit":
+		return report.JUnit(w, d)
+	case "json":
+		return report.JSON(w, d)
 	}
+	return r.view(w).Write(w, d)
+}
+
+// overview renders a result of any kind.
+func (r rendering) overview(w io.Writer, o report.Overview, base string) error {
+	switch r.Format {
+	case "html":
+		return page.View(base).Overview(w, o.Result)
+	case "junit":
+		return o.JUnit(w)
+	case "json":
+		return o.JSON(w)
+	}
+	return r.view(w).Overview(w, o.Result)
+}
+
+func (r rendering) view(w io.Writer) report.View {
+	return report.View{Format: VersusFormat(r.Format, r.Verbose), Width: Columns(w)}
+}
+
+// Print shows runs on a terminal.
+func Print(w io.Writer, d *report.Digest, verbose bool) error {
+	return rendering{Format: "terminal", Verbose: verbose}.Write(w, d, "")
 }
 
 // RenderingOf returns one of the formats.

@@ -38,7 +38,7 @@ func reportOf(r *results.Result, form rendering) (write writer, own bool, err er
 		return write, true, err
 	}
 	o := report.Overview{Result: r, Runs: map[*results.Result]*report.Digest{}}
-	if form.listsRuns {
+	if form.Format == "junit" || form.Format == "json" { // these list the runs
 		for _, p := range o.Leaves() {
 			if form.Format != "junit" || !kinds.Of(p.Kind).Whole {
 				o.Runs[p], _ = RunsOf(p) // without runs, the checks stand for the part
@@ -66,7 +66,7 @@ func reportOfSweep(r *results.Result, form rendering) (writer, error) {
 	}
 	return func(w io.Writer, _ string) error {
 		if form.Format == "terminal" {
-			return report.Sweep(w, s)
+			return form.view(w).Sweep(w, s)
 		}
 		e := json.NewEncoder(w)
 		e.SetIndent("", "  ")

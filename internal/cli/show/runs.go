@@ -65,20 +65,13 @@ func Batch(out io.Writer, batch string, done []*results.Assessment, verbose bool
 		}
 		runs = append(runs, s)
 		one := report.NewDigest([]*results.Saved{s})
-		errs = errors.Join(errs, Render(nil, rendering{Write: page.Write}, one, filepath.Join(dir, page.File)))
+		errs = errors.Join(errs, Render(nil, RenderingOf("html"), one, filepath.Join(dir, page.File)))
 	}
 	d := report.NewDigest(runs)
 	for _, r := range SavedForms() {
 		errs = errors.Join(errs, Render(nil, r, d, filepath.Join(batch, r.File)))
 	}
-	switch {
-	case verbose && d.Search() != nil:
-		errs = errors.Join(errs, report.Causes(out, d, Columns(out)))
-	case verbose:
-		errs = errors.Join(errs, report.Terminal(out, done, batch, Columns(out)))
-	default:
-		errs = errors.Join(errs, report.Brief(out, d, Columns(out)))
-	}
+	errs = errors.Join(errs, Print(out, d, verbose))
 	if d.Search() != nil { // its first run shows the worst bug
 		done = done[:1]
 	}
@@ -87,13 +80,6 @@ func Batch(out io.Writer, batch string, done []*results.Assessment, verbose bool
 		_, errs = fmt.Fprintf(out, "report: %s\n", filepath.Join(batch, page.File))
 	}
 	return d, errs
-}
-
-func Causes(w io.Writer, d *report.Digest, _ string) error {
-	if d.Search() == nil {
-		return report.Brief(w, d, Columns(w))
-	}
-	return report.Causes(w, d, Columns(w))
 }
 
 // Search saves a search in a batch, and prints its answer. Another format than terminal goes to stdout.
@@ -132,7 +118,7 @@ func RunsOf(r *results.Result) (*report.Digest, error) {
 
 // SaveSweep prints the result of a sweep, and saves it if dir is not "".
 func SaveSweep(s *runner.Sweep, dir string, out io.Writer) error {
-	err := report.Sweep(out, s)
+	err := RenderingOf("terminal").view(out).Sweep(out, s)
 	if dir == "" {
 		return err
 	}

@@ -76,7 +76,9 @@ type Paragraph struct {
 	Text  string
 	Style Style
 	Tone  Tone
-	// Link is the ID of some Details. Each Link to a missing ID is left out.
+	// Lead stands before the text, such as an outcome. A page gives the Tone only to the lead.
+	Lead string
+	// Link is the ID of some Details, or a file whose path begins with "./". Each Link to a missing ID is left out.
 	Link string
 	// Private follows the text only in a terminal, because it may name a path or an address.
 	Private string
@@ -102,6 +104,9 @@ type Item struct {
 
 // Code is a line that the reader copies. Without a label, it belongs to the block before it.
 type Code struct{ Label, Text string }
+
+// Listing is text whose lines and spaces stay as they are, such as a trace.
+type Listing struct{ Text string }
 
 // Table has a label and a cell for each column in each row.
 type Table struct {
@@ -147,6 +152,8 @@ type Details struct {
 	Blocks      []Block
 	// IsFolded is set if a page hides the blocks until the reader asks for them.
 	IsFolded bool
+	// IsTight is set if a terminal leaves no empty line between the blocks.
+	IsTight bool
 	// Class names a style of the document's CSS. With it, a page keeps the blocks together even without a summary.
 	Class string
 }
@@ -154,9 +161,18 @@ type Details struct {
 func (p Paragraph) isEmpty() bool { return p.Text == "" }
 func (l List) isEmpty() bool      { return len(l.Items) == 0 }
 func (c Code) isEmpty() bool      { return c.Text == "" }
+func (l Listing) isEmpty() bool   { return l.Text == "" }
 func (t Table) isEmpty() bool     { return len(t.rows()) == 0 }
 func (f Figure) isEmpty() bool    { return len(f.Pictures) == 0 }
 func (d Details) isEmpty() bool   { return len(d.Blocks) == 0 }
+
+// harmless returns the text of a listing without control characters, and with a line break at its end.
+func harmless(listing string) (text string) {
+	for line := range strings.Lines(strings.ReplaceAll(listing, "\r", "")) {
+		text += plain(strings.TrimSuffix(line, "\n")) + "\n"
+	}
+	return text
+}
 
 func (t Table) rows() []Row { return slices.Concat(t.Groups...) }
 
@@ -187,7 +203,7 @@ func Items(texts ...string) (all []Item) {
 	return all
 }
 
-// shown returns the blocks that a depth has. Details without a summary give way to their blocks.
+// shown returns the blocks that a depth has. Details that only set a depth give way to their blocks.
 func shown(blocks []Block, depth Depth) (all []Block) {
 	for _, b := range blocks {
 		_, isFigure := b.(Figure)
@@ -198,7 +214,7 @@ func shown(blocks []Block, depth Depth) (all []Block) {
 		}
 		switch {
 		case b.isEmpty(), isFigure && depth < Page, d.From > depth:
-		case isDetails && d.Summary == "" && (d.Class == "" || depth < Page):
+		case isDetails && d.Summary == "" && !d.IsTight && (d.Class == "" || depth < Page):
 			all = append(all, d.Blocks...)
 		default:
 			all = append(all, b)

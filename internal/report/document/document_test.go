@@ -95,8 +95,22 @@ func TestOnlyATerminalGetsColour(t *testing.T) {
 		}
 	}
 	s := &screen{width: 56, hasColour: true}
-	s.blocks(shown(sample("").Blocks, Screen))
+	s.blocks(shown(sample("").Blocks, Screen), false)
 	if without := regexp.MustCompile(`\x1b\[[0-9;]+m`).ReplaceAllString(s.String(), ""); without != written(t, sample(""), "terminal") || !strings.Contains(s.String(), "\x1b[1;31mbroke\x1b[0m") {
 		t.Errorf("colour is missing, or moves the columns:\n%s", s.String())
+	}
+}
+
+func TestAListingKeepsItsLinesAndStaysText(t *testing.T) {
+	d := Document{Blocks: []Block{Listing{"  a  <b>\n```\n@all\x1b"}, Paragraph{Lead: "<i>", Text: "a file", Link: `./a b/"#.html`}}}
+	for format, want := range map[string]string{
+		"terminal": "  a  <b>\n```\n@all?\n\n<i>: a file\n",
+		"markdown": "````\n  a  <b>\n```\n@all?\n````\n\n**&lt;i&gt;**: a file\n",
+		"html":     "<pre>  a  &lt;b&gt;\n```\n@all?\n</pre>\n" + `<p><b class="tag">&lt;i&gt;</b> <a href="./a%20b/%22%23.html">a file</a></p>`,
+	} {
+		var b strings.Builder
+		if err := d.Write(&b, format, 0); err != nil || !strings.Contains(b.String(), want) {
+			t.Errorf("%s: %v\n%s", format, err, &b)
+		}
 	}
 }

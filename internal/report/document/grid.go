@@ -80,6 +80,9 @@ func (g *grid) measure(room int) {
 	for _, r := range g.rows() {
 		if r.Cells != nil {
 			longest = max(longest, gap*r.Indent+length(r.Label))
+			if !strings.Contains(r.Label, " ") { // it cannot be wrapped
+				g.labels = max(g.labels, min(length(r.Label), 2*shortestLabel))
+			}
 		}
 		for i := range g.widths {
 			g.widths[i] = max(g.widths[i], length(plain(r.cell(i).Text)), length(r.cell(i).Count))

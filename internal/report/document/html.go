@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html"
 	"io"
+	"net/url"
 	"strings"
 
 	"lockchaos/internal/text/redact"
@@ -77,6 +78,9 @@ func element(name, class, content string) string {
 
 // link gives the first link to an ID an anchor, to which the reader returns from there.
 func (p *page) link(id, content string) string {
+	if strings.HasPrefix(id, "./") {
+		return `<a href="` + safe((&url.URL{Path: id}).EscapedPath()) + `">` + content + "</a>"
+	}
 	if !p.targets[id] {
 		return content
 	}
@@ -94,7 +98,13 @@ func (p *page) blocks(all []Block, level int) {
 	for _, b := range all {
 		switch b := b.(type) {
 		case Paragraph:
-			p.WriteString(element("p", styles[b.Style]+" "+string(b.Tone), p.link(b.Link, withCode(b.Text, b.HasCode))))
+			lead := element("b", "tag "+string(b.Tone), safe(b.Lead))
+			if lead != "" {
+				lead, b.Tone = lead+" ", ""
+			}
+			p.WriteString(element("p", styles[b.Style]+" "+string(b.Tone), lead+p.link(b.Link, withCode(b.Text, b.HasCode))))
+		case Listing:
+			p.WriteString(element("pre", "", html.EscapeString(harmless(redact.Text(b.Text)))))
 		case List:
 			p.list(b)
 		case Code:

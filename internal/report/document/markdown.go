@@ -50,7 +50,13 @@ func (m *marked) blocks(all []Block, level int) {
 	for _, b := range all {
 		switch b := b.(type) {
 		case Paragraph:
-			m.add("\n" + strong(escaped(b.Text, b.HasCode), b.Tone) + "\n")
+			text := strong(escaped(b.Text, b.HasCode), b.Tone)
+			if b.Lead != "" {
+				text = "**" + escaped(b.Lead, false) + "**: " + escaped(b.Text, b.HasCode)
+			}
+			m.add("\n" + text + "\n")
+		case Listing:
+			m.listing(b)
 		case List:
 			m.list(b)
 		case Code:
@@ -105,6 +111,15 @@ func (m *marked) code(c Code) {
 	} else {
 		m.add(label + "\n```\n" + plain(c.Text) + "\n```\n")
 	}
+}
+
+// listing uses a fence that is longer than any in the text. An indented block would become prose after a list.
+func (m *marked) listing(l Listing) {
+	text, fence := harmless(redact.Text(l.Text)), "```"
+	for strings.Contains(text, fence) {
+		fence += "`"
+	}
+	m.add("\n" + fence + "\n" + text + fence + "\n")
 }
 
 func capital(label string) string { return strings.ToUpper(label[:1]) + label[1:] }

@@ -32,7 +32,7 @@ func (d Document) Terminal(w io.Writer, depth Depth, width int) error {
 	if to := colourful(w); to != nil {
 		w, s.hasColour = to, true
 	}
-	s.blocks(shown(d.Blocks, depth))
+	s.blocks(shown(d.Blocks, depth), false)
 	_, err := io.WriteString(w, s.String())
 	return err
 }
@@ -58,9 +58,9 @@ func (s *screen) painted(text string, tone Tone) string {
 	return "\x1b[" + colours[tone] + "m" + text + "\x1b[0m"
 }
 
-func (s *screen) blocks(all []Block) {
+func (s *screen) blocks(all []Block, isTight bool) {
 	for _, b := range all {
-		if s.last != nil && !belongTogether(s.last, b) {
+		if s.last != nil && !isTight && !belongTogether(s.last, b) {
 			s.WriteByte('\n')
 		}
 		s.last = b
@@ -69,7 +69,12 @@ func (s *screen) blocks(all []Block) {
 			if b.Private != "" {
 				b.Text += ": " + b.Private
 			}
+			if b.Lead != "" {
+				b.Text = b.Lead + ": " + b.Text
+			}
 			s.prose("", b.Text, b.HasCode, b.Tone)
+		case Listing:
+			s.WriteString(harmless(b.Text))
 		case List:
 			s.list(b)
 		case Code:
@@ -78,7 +83,9 @@ func (s *screen) blocks(all []Block) {
 			s.table(b)
 		case Details:
 			s.prose("", b.Summary, false, "")
-			s.blocks(b.Blocks)
+			if s.blocks(b.Blocks, b.IsTight); b.IsTight {
+				s.last = Listing{} // an empty line follows
+			}
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -144,7 +144,7 @@ func TestPage(t *testing.T) {
 	page := render(t, s)
 	v := s.Verdict
 	for _, want := range []string{
-		"single/overrun guard none: broken", "single/overrun, lock alone", "Scenario: a holder works past its TTL.", "Redis server v=7.0.15",
+		"single/overrun guard none: broken", "Scenario: a holder works past its TTL.", "Redis server v=7.0.15",
 		"The worker that continued without the lock is at fault.", s.Repeat, "the lease of w", "both believed for",
 		fmt.Sprintf("the final value of the resource is %d, expected %d", v.Counts.Final, v.Counts.Expected), "one kernel and one clock",
 	} {
@@ -171,7 +171,7 @@ func TestWrongLock(t *testing.T) {
 	s.Lock, s.Differences = "python3 mine.py", []scenario.Difference{{Kind: scenario.Safety, Text: "foreign-extend was found, but the scenario forbids it"}}
 	s.Verdict.Findings = append(s.Verdict.Findings, checker.Finding{ID: checker.ForeignExtend, Blame: "library", Words: "w1 extended the lock of w2 at 5 ms"})
 	page := render(t, s)
-	wrong, holder := strings.Index(page, "w1 extended the lock of w2 at 5 ms; a correct lock never does."), strings.Index(page, "The worker that continued without the lock is at fault.")
+	wrong, holder := strings.Index(page, "w1 extended the lock of w2 at 5 ms; a correct lock never does"), strings.Index(page, "The worker that continued without the lock is at fault.")
 	if wrong < 0 || holder < wrong {
 		t.Errorf("the wrong lock at %d, the holder at %d", wrong, holder)
 	}
@@ -196,18 +196,12 @@ func TestFault(t *testing.T) {
 func TestNumbers(t *testing.T) {
 	s := saved(t, overrun(6, "none"), manifest("none"))
 	d := report.NewDigest([]*results.Saved{s})
-	var numbered []string
-	pieces := number(d.Runs[0], s.Timeline())
-	for i, p := range pieces {
-		if p.N == 0 {
-			continue
+	numbered := regexp.MustCompile(`([0-9.]+ ms) \[(\d+)\]`).FindAllStringSubmatch(number(d.Runs[0], s.Timeline()), -1)
+	for _, m := range numbered {
+		n, _ := strconv.Atoi(m[2])
+		if at := s.Timeline().Moments[n-1]; at.N != n || m[1] != fmtTime(at.T) {
+			t.Errorf("number %d, %s, stands behind %q", n, at.Words, m[1])
 		}
-		before := pieces[i-1].Words
-		at := s.Timeline().Moments[p.N-1]
-		if !strings.HasSuffix(before, strings.TrimSuffix(fmtTime(at.T), " ms")+" ms") {
-			t.Errorf("number %d, %s, stands behind %q", p.N, at.Words, before)
-		}
-		numbered = append(numbered, at.Words)
 	}
 	if len(numbered) < 2 {
 		t.Errorf("numbered: %q", numbered)
@@ -224,14 +218,9 @@ func TestNumbersAtOneTime(t *testing.T) {
 	v := &checker.Verdict{Findings: []checker.Finding{{Events: []int64{4, 5, 6}}}}
 	told := &report.RunSummary{Saved: &results.Saved{Assessment: &results.Assessment{Verdict: v}},
 		Story: "w1 got the lock at 73 ms, cut-replication struck n2 at 10 ms, failover struck n1 at 73 ms; w1 went on at 74 ms"}
-	var got []int
-	for _, p := range number(told, tl) {
-		if p.N > 0 {
-			got = append(got, p.N)
-		}
-	}
-	if !slices.Equal(got, []int{2, 1, 3}) {
-		t.Errorf("the numbers are %v, expected 2, 1, 3", got)
+	const want = "w1 got the lock at 73 ms [2], cut-replication struck n2 at 10 ms [1], failover struck n1 at 73 ms [3]; w1 went on at 74 ms"
+	if got := number(told, tl); got != want {
+		t.Error(got)
 	}
 }
 
@@ -269,20 +258,16 @@ func TestBatch(t *testing.T) {
 		}
 	}
 	page := render(t, runs...)
-	answer, matrix, details := strings.Index(page, `class="answers"`), strings.Index(page, `class="grid"`), strings.Index(page, "<details")
-	if answer < 0 || matrix < answer || details < matrix {
-		t.Errorf("answer at %d, matrix at %d, details at %d", answer, matrix, details)
+	answer, table, details := strings.Index(page, `<h1 id="top">Self-test of this program: `), strings.Index(page, "<table"), strings.Index(page, "<section")
+	if answer < 0 || table < answer || details < table {
+		t.Errorf("answer at %d, table at %d, details at %d", answer, table, details)
 	}
-	if verdict := strings.Index(page, "<h1>Alone, the lock single broke in 200 of 200 tests</h1>"); verdict < 0 || answer < verdict {
-		t.Errorf("verdict at %d, answer at %d", verdict, answer)
+	var linked strings.Builder
+	if err := Write(&linked, report.NewDigest(runs), filepath.Dir(runs[0].Dir)); err != nil {
+		t.Fatal(err)
 	}
-	if selfTest := strings.Index(page, "Self-test"); selfTest < details {
-		t.Error("the page mixes the self-test with the answer")
-	}
-	for _, link := range regexp.MustCompile(`href="#([^"]+)"`).FindAllStringSubmatch(page, -1) {
-		if !strings.Contains(page, `id="`+link[1]+`"`) {
-			t.Errorf("link to %s leads nowhere", link[1])
-		}
+	if n := strings.Count(linked.String(), `/report.html"><span class="tag`); n != len(runs) {
+		t.Errorf("%d of %d cells have a link", n, len(runs))
 	}
 	if len(page) > 400_000 {
 		t.Errorf("%d bytes", len(page))
@@ -310,7 +295,7 @@ func TestHostile(t *testing.T) {
 	failed.Assessment, a.Verdict = &a, nil
 	var compared, alone bytes.Buffer
 	for page, b := range map[*bytes.Buffer][]*results.Saved{&compared: {&failed}, &alone: nil} {
-		if err := Compare(page, report.NewComparison(report.NewDigest([]*results.Saved{s}), report.NewDigest(b))); err != nil {
+		if err := report.NewComparison(report.NewDigest([]*results.Saved{s}), report.NewDigest(b)).HTML(page); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -30,7 +30,7 @@ func TestABrokenRunOffersPorcupinesPicture(t *testing.T) {
 	}
 	for _, want := range []string{
 		"Porcupine found that two workers thought that they had the lock at once, and that the writes are not linearizable",
-		`<a href="./porcupine-resource.html">Porcupine's picture</a>`,
+		`<a href="./porcupine-resource.html">Porcupine&#39;s picture`,
 	} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("the page lacks %q", want)

@@ -21,7 +21,8 @@ import (
 )
 
 // facts returns the parts of the manifest that help a reader.
-func facts(t *report.RunSummary) []fact {
+func facts(t *report.RunSummary) (lines []string) {
+	type fact struct{ name, value string }
 	m := t.Manifest
 	if m == nil {
 		return nil
@@ -60,18 +61,12 @@ func facts(t *report.RunSummary) []fact {
 	}
 	all = append(all, fact{"libraries", strings.Join(modules, ", ")}, fact{"program", strings.TrimSpace(commit + " " + m.Machine.Go)},
 		fact{"machine", fmt.Sprintf("%s, kernel %s, %d processors", m.Machine.OS, m.Machine.Kernel, m.Machine.CPUs)})
-	return slices.DeleteFunc(all, func(f fact) bool { return f.Value == "" })
-}
-
-// said returns the words for the CSS class of a result.
-func said(tone string) string {
-	switch tone {
-	case string(checker.Violated):
-		return "broken"
-	case "costly":
-		return "extra or missing work"
+	for _, f := range all {
+		if f.value != "" {
+			lines = append(lines, f.name+": "+f.value)
+		}
 	}
-	return tone
+	return lines
 }
 
 // fault returns a sentence that names the components at fault, or "" if blame is empty.

@@ -1,0 +1,181 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"lockchaos/checker"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/workloads/workload"
+)
+
+// This file has the words for the findings of a run.
+
+// wedged describes a lock that became free but that nobody could get any more. It returns "" for
+// any other lock.
+func wedged(a *results.Assessment) string {
+	if a.Verdict == nil {
+		return ""
+	}
+	for _, f := range a.Verdict.Findings {
+		if f.ID == checker.Wedge {
+			return fmt.Sprintf("%s, guard %s: %s", a.Scenario, a.Guard, f.Words)
+		}
+	}
+	return ""
+}
+
+// kinds lists the findings that decide the outcome, by kind and with their number.
+func kinds(v *checker.Verdict) string { return tally(v, decides) }
+
+func tally(v *checker.Verdict, which func(checker.Finding) bool) string {
+	count := map[string]int{}
+	var order []string
+	for _, f := range v.Findings {
+		if !which(f) {
+			continue
+		}
+		name := f.Kind()
+		if count[name] == 0 {
+			order = append(order, name)
+		}
+		count[name] += f.Number()
+	}
+	for i, name := range order {
+		if n := count[name]; n > 1 {
+			order[i] = fmt.Sprintf("%s ×%d", name, n)
+		}
+	}
+	return strings.Join(order, ", ")
+}
+
+// blameWords explains the names in a verdict that a new reader does not understand.
+var blameWords = map[string]string{checker.BlameHolder: "worker that continued without the lock", checker.BlameClock: "clock of a worker"}
+
+// blameText names the components to blame for the first causes.
+func blameText(v *checker.Verdict) string {
+	who := map[string]bool{}
+	for _, f := range v.Findings {
+		if !decides(f) {
+			continue
+		}
+		if f.Follows > 0 { // blame the cause of f, even if the cause itself did no damage
+			f = v.Findings[f.Follows-1]
+		}
+		who[f.Blame] = true
+	}
+	names := slices.Sorted(maps.Keys(who))
+	for i, name := range names {
+		names[i] = cmp.Or(blameWords[name], name)
+	}
+	return "blame: " + strings.Join(names, ", ")
+}
+
+// lockBug describes the first error of the user's lock (--lock) that a correct lock never makes. It
+// returns "" if there is none, or if the story of the run begins with it.
+func lockBug(a *results.Assessment) string {
+	if a.Lock == "" || a.Verdict == nil {
+		return ""
+	}
+	main := a.Verdict.MainFinding()
+	for i, f := range a.Verdict.Findings {
+		odd := func(d scenario.Difference) bool {
+			return d.Kind == scenario.Safety && strings.HasPrefix(d.Text, f.ID+" was found")
+		}
+		if !f.LibraryFault() || !slices.ContainsFunc(a.Differences, odd) {
+			continue
+		}
+		if main >= 0 && (i == main || a.Verdict.Findings[main].Follows == i+1) {
+			return ""
+		}
+		words, _, _ := strings.Cut(f.Words, ". ")
+		return words + "; a correct lock never does"
+	}
+	return ""
+}
+
+// tallies lists all findings of a run: those that did damage, those that a guard contained, and extra or missing work.
+func (t *RunSummary) tallies() (lines []string) {
+	v := t.Verdict
+	if v == nil {
+		return nil
+	}
+	if what := kinds(v); what != "" {
+		lines = append(lines, "found: "+what)
+	}
+	if what := tally(v, func(f checker.Finding) bool { return f.Contained && t.Guard != workload.None }); what != "" {
+		lines = append(lines, fmt.Sprintf("made harmless by the guard: %s; stale operations refused: %d", what, v.Counts.Stale))
+	}
+	if what := tally(v, func(f checker.Finding) bool { return checker.Cost(f.ID) || f.Contained && t.Guard == workload.None }); what != "" {
+		lines = append(lines, fmt.Sprintf("extra or missing work: %s; two workers had the lock for %s ms, none for %s ms", what, millis(v.SeveralHolders), millis(v.NoHolder)))
+	}
+	return lines
+}
+
+// Problems lists the problems of a run except its findings: an error, unexpected results, known
+// faults, and reasons why the run proves nothing.
+func Problems(t *RunSummary) []string {
+	var all []string
+	if t.Error != "" {
+		all = append(all, "error: "+t.Error)
+	}
+	for _, d := range t.Differences {
+		all = append(all, "not as expected: "+d.Text)
+	}
+	if len(t.Known) > 0 {
+		all = append(all, "a known fault of this lock, which a correct lock does not have: "+strings.Join(t.Known, ", "))
+	}
+	if t.Verdict != nil {
+		for _, r := range t.Verdict.Reasons {
+			all = append(all, "proves nothing: "+r)
+		}
+	}
+	return all
+}
+
+// harm names the damage in a cell, or returns "" if there is none.
+func (c *Cell) harm() string {
+	if c.Rate.N == 0 {
+		return ""
+	}
+	if i := c.Shown.Verdict.MainFinding(); i >= 0 {
+		return c.Shown.Verdict.Findings[i].ID
+	}
+	return ""
+}
+
+// happened says what happened in the trials of a cell.
+func (c *Cell) happened() string {
+	t, s, blame := c.Shown, c.Mark, ""
+	if words := t.prevented(); words != "" {
+		return words
+	}
+	if c.Rate.N == 0 {
+		s = t.Outcome()
+		if n := c.troubled(); n > 0 && len(c.Runs) > 1 {
+			s += fmt.Sprintf(", in %d of %d trials", n, len(c.Runs))
+		}
+	} else if harm := c.harm(); harm != "" {
+		s = broken + " (" + harm + ")"
+		if t.Blame != "" {
+			blame = ". Blame: " + t.Blame
+		}
+		if c.Rate.Of > 1 {
+			s += fmt.Sprintf(", in %d of %d trials", c.Rate.N, c.Rate.Of)
+		}
+	}
+	if words := t.LockBug(); words != "" {
+		s = words + ". " + capital(s)
+	}
+	switch {
+	case t.held && c.Guard != workload.None:
+		return s + ": the lock failed, but the guard prevented damage"
+	case t.Story != "":
+		s += ": " + t.Story
+	}
+	return s + blame
+}
