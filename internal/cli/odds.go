@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,19 +14,7 @@ import (
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/odds"
-	"lockchaos/internal/report"
 )
-
-// oddsFormats maps each value of --format to its writer.
-var oddsFormats = map[string]func(*odds.Answer, io.Writer) error{
-	"terminal": func(a *odds.Answer, out io.Writer) error {
-		var text strings.Builder
-		err := a.Text(&text)
-		fmt.Fprint(out, report.Wrapped(text.String(), show.Columns(out)))
-		return err
-	},
-	"markdown": (*odds.Answer).Markdown, "json": (*odds.Answer).JSON,
-}
 
 type oddsFlags struct {
 	odds.Input
@@ -97,8 +86,7 @@ func (f oddsFlags) answer(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return exit.Usage(fmt.Errorf("--%w", err))
 	}
-	write, ok := oddsFormats[f.format]
-	if !ok {
+	if !slices.Contains([]string{"terminal", "markdown", "json"}, f.format) {
 		return exit.Usage(fmt.Errorf("--format %q: expected terminal, markdown or json", f.format))
 	}
 	if ext := filepath.Ext(f.plot); f.plot != "" && ext != ".svg" && ext != ".html" {
@@ -111,11 +99,23 @@ func (f oddsFlags) answer(ctx context.Context, out io.Writer) error {
 			exit.Print(fmt.Errorf("so far %.3g double runs in a million jobs, ±%.0f %%", o.Double.Value*1e6, 100*(o.Double.High/o.Double.Value-1)))
 		}
 	})
-	if err := write(s.Answer(), out); err != nil {
+	a := s.Answer()
+	if f.format == "json" {
+		err = a.JSON(out)
+	} else {
+		err = a.Document().Write(out, f.format, show.Columns(out))
+	}
+	if err != nil {
 		return exit.Harness(err)
 	}
 	if f.plot == "" {
 		return nil
 	}
-	return show.Save(nil, f.plot, func(w io.Writer) error { return s.Plot(w, filepath.Ext(f.plot) == ".html") })
+	if filepath.Ext(f.plot) == ".html" {
+		return show.Save(nil, f.plot, a.Document(s.Plot()).HTML)
+	}
+	return show.Save(nil, f.plot, func(w io.Writer) error {
+		_, err := io.WriteString(w, s.Plot().SVG)
+		return err
+	})
 }

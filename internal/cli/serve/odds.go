@@ -1,15 +1,14 @@
 package serve
 
 import (
-	"errors"
 	"fmt"
 	"html/template"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"lockchaos/internal/commands/odds"
+	"lockchaos/internal/report/document"
 )
 
 // oddsPage is the form with the question, and its answer below it.
@@ -18,11 +17,7 @@ type oddsPage struct {
 	odds.Input
 	Locks   []string
 	Problem string
-	// The fields below are the answer.
-	Summary []string
-	Table   string
-	Notes   []string
-	Picture template.HTML
+	Answer  template.HTML
 }
 
 // odds estimates how often two hosts work under one lock at once. It also plots the estimates for
@@ -41,14 +36,7 @@ func (s *server) odds(w http.ResponseWriter, r *http.Request) {
 	s.estimating.Lock() // only one estimate at a time, because each uses a whole processor
 	defer s.estimating.Unlock()
 	studies := q.Study(func(odds.Odds) {})
-	var text, picture strings.Builder
-	if err := errors.Join(studies.Answer().Text(&text), studies.Plot(&picture, false)); err != nil {
-		showError(w, http.StatusInternalServerError, err)
-		return
-	}
-	parts := strings.SplitN(strings.TrimSpace(text.String()), "\n\n", 3)
-	p.Summary, p.Table, p.Notes = strings.Split(parts[0], "\n"), parts[1], strings.Split(parts[2], "\n")
-	p.Picture = template.HTML(picture.String())
+	p.Answer = template.HTML(document.Fragment(studies.Answer().Document(studies.Plot()).Blocks...))
 	show(w, http.StatusOK, "odds.tmpl", p)
 }
 

@@ -18,8 +18,8 @@ func TestNoPauses(t *testing.T) {
 		}
 		s := q.Study(func(Odds) {})
 		a := s.Answer()
-		var text, markdown, json, plot strings.Builder
-		for _, err := range []error{a.Text(&text), a.Markdown(&markdown), a.JSON(&json), s.Plot(&plot, false)} {
+		var text, markdown, json strings.Builder
+		for _, err := range []error{a.Document().Write(&text, "terminal", 0), a.Document().Write(&markdown, "markdown", 0), a.JSON(&json)} {
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -31,7 +31,7 @@ func TestNoPauses(t *testing.T) {
 				t.Errorf("pauses %q, %s:\n%s", pauses, form, got)
 			}
 		}
-		if strings.Contains(plot.String(), "watchdog") == missing {
+		if strings.Contains(s.Plot().SVG, "watchdog") == missing {
 			t.Errorf("pauses %q: wrong curves in the plot", pauses)
 		}
 	}

@@ -50,7 +50,7 @@ func TestMeasurementsCount(t *testing.T) {
 		}
 		a := q.Study(func(Odds) {}).Answer()
 		var text strings.Builder
-		if err := a.Text(&text); err != nil || !strings.Contains(text.String(), c.says) || c.day > 0 && !(math.Abs(a.Rows[0].Day.Value/c.day-1) < 0.15) {
+		if err := a.Document().Write(&text, "terminal", 0); err != nil || !strings.Contains(text.String(), c.says) || c.day > 0 && !(math.Abs(a.Rows[0].Day.Value/c.day-1) < 0.15) {
 			t.Errorf("expected %g a day and %q:\n%s", c.day, c.says, &text)
 		}
 	}

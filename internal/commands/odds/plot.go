@@ -1,18 +1,17 @@
 package odds
 
 import (
-	"fmt"
-	"io"
 	"math"
 	"time"
 
 	"lockchaos/internal/engine/distribution"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/drawing"
 )
 
 // Plot draws stale writes a year against the TTL: for a plain lock, with a watchdog and with a
-// fence. If page is set, it writes an HTML page, and otherwise only the SVG.
-func (s *Studies) Plot(w io.Writer, page bool) error {
+// fence.
+func (s *Studies) Plot() document.Picture {
 	const year = 365 * day
 	ttl := s.TTL.Seconds()
 	var ttls []float64
@@ -65,10 +64,5 @@ func (s *Studies) Plot(w io.Writer, page bool) error {
 			break
 		}
 	}
-	if page {
-		_, err := fmt.Fprintf(w, "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>%s</title>\n%s</html>\n", g.Title, g.SVG())
-		return err
-	}
-	_, err := io.WriteString(w, g.SVG())
-	return err
+	return document.Picture{SVG: g.SVG()}
 }

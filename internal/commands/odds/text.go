@@ -7,10 +7,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 
-	"lockchaos/internal/text/clean"
-	"lockchaos/internal/text/markdown"
+	"lockchaos/internal/report/document"
 )
 
 // JSON writes the answer as JSON.
@@ -20,55 +18,38 @@ func (a *Answer) JSON(w io.Writer) error {
 	return e.Encode(a)
 }
 
-// Text writes the answer for a terminal.
-func (a *Answer) Text(w io.Writer) error {
-	fmt.Fprintf(w, "%s\n\n", strings.Join(a.summary(clean.Text), "\n"))
-	t := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
-	for _, line := range a.table() {
-		fmt.Fprintln(t, strings.Join(line, "\t"))
-	}
-	if err := t.Flush(); err != nil {
-		return err
-	}
-	_, err := fmt.Fprintf(w, "\n%s\n", strings.Join(a.notes(), "\n"))
-	return err
+// Document returns the answer for people. Only a page shows the plot.
+func (a *Answer) Document(plot ...document.Picture) document.Document {
+	return document.Document{Title: "How often will two workers have the lock at once?", Blocks: []document.Block{
+		document.Paragraph{Text: a.Warning, Tone: document.Unclear},
+		document.Paragraph{Text: a.estimate(), Style: document.Key},
+		document.List{Items: document.Items(a.remarks()...)},
+		a.table(),
+		document.Figure{Pictures: plot, IsWide: true},
+		document.List{Items: document.Items(a.notes()...), Style: document.Aside},
+	}}
 }
 
-// Markdown writes the answer for a design document.
-func (a *Answer) Markdown(w io.Writer) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n\n", strings.Join(a.summary(markdown.Text), "  \n"))
-	table := a.table()
-	b.WriteString(markdown.Head(table[0]...))
-	for _, line := range table[1:] {
-		b.WriteString(markdown.TextRow(line...))
-	}
-	fmt.Fprintf(&b, "\n* %s\n", strings.Join(a.notes(), "\n* "))
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
-// summary is the answer in a few lines. It applies escape to lines with texts from files.
-func (a *Answer) summary(escape func(string) string) []string {
+// estimate is the answer in one sentence.
+func (a *Answer) estimate() string {
 	now := a.Rows[0]
 	subject := a.Lock + ", TTL " + now.TTL
 	if a.Pause == "" {
 		subject += ", if workers never pause"
 	}
-	lines := []string{fmt.Sprintf("%s: %s double runs in a million jobs (95 %% interval %s to %s), %s.",
-		subject, number(now.Million.Value), number(now.Million.Low), number(now.Million.High), rateText(now.Day.Value))}
 	if now.Million.Value == 0 {
-		lines[0] = fmt.Sprintf("%s: no double run seen; there are fewer than %s in a million jobs, %s.",
+		return fmt.Sprintf("%s: no double run seen; there are fewer than %s in a million jobs, %s.",
 			subject, number(now.Million.High), rateText(now.Day.High))
 	}
-	if a.Warning != "" {
-		lines = []string{a.Warning, lines[0]}
-	}
-	lines = append(lines, a.Causes.summary()...)
+	return fmt.Sprintf("%s: %s double runs in a million jobs (95 %% interval %s to %s), %s.",
+		subject, number(now.Million.Value), number(now.Million.Low), number(now.Million.High), rateText(now.Day.Value))
+}
+
+// remarks returns the causes, what was read from files, an overload, and the TTLs that meet the target.
+func (a *Answer) remarks() []string {
+	lines := a.Causes.summary()
 	for _, r := range a.Readings {
-		for _, line := range r.lines() {
-			lines = append(lines, escape(line))
-		}
+		lines = append(lines, r.lines()...)
 	}
 	lines = append(lines, "Each double run writes stale data, unless a fence at the resource refuses the write.")
 	switch a.Limit {
@@ -99,14 +80,15 @@ func (a *Answer) summary(escape func(string) string) []string {
 	return lines
 }
 
-func (a *Answer) table() [][]string {
-	lines := [][]string{{"alternative", "double runs", "stale writes"}}
+func (a *Answer) table() document.Table {
+	columns := []document.Column{{Name: "double runs"}, {Name: "stale writes"}}
 	if a.Price > 0 {
-		lines[0] = append(lines[0], "cost a year")
+		columns = append(columns, document.Column{Name: "cost a year"})
 	}
 	if a.Heavy != "" {
-		lines[0] = append(lines[0], "double runs, heavier tail")
+		columns = append(columns, document.Column{Name: "double runs, heavier tail"})
 	}
+	var rows []document.Row
 	for _, r := range a.Rows {
 		name := "TTL " + r.TTL
 		if r.Watchdog {
@@ -115,23 +97,23 @@ func (a *Answer) table() [][]string {
 		if r.Fence {
 			name += ", fence"
 		}
-		line := []string{name, estimateText(r.Day), estimateText(r.Stale)}
+		cells := []document.Cell{{Text: estimateText(r.Day)}, {Text: estimateText(r.Stale)}}
 		if r.Fence && r.Stale.Value == 0 {
-			line[2] = "0"
+			cells[1].Text = "0"
 		}
 		if a.Price > 0 {
 			cost := number(r.Day.Value * yearly * a.Price)
 			if r.Day.Value == 0 {
 				cost = "less than " + number(max(0.01, r.Day.High*yearly*a.Price))
 			}
-			line = append(line, cost)
+			cells = append(cells, document.Cell{Text: cost})
 		}
 		if a.Heavy != "" {
-			line = append(line, estimateText(r.Heavy))
+			cells = append(cells, document.Cell{Text: estimateText(r.Heavy)})
 		}
-		lines = append(lines, line)
+		rows = append(rows, document.Row{Label: name, Cells: cells})
 	}
-	return lines
+	return document.Table{Corner: "alternative", Columns: columns, Groups: [][]document.Row{rows}}
 }
 
 func (a *Answer) notes() []string {
