@@ -8,7 +8,7 @@ import (
 )
 
 func TestVersionWithoutABug(t *testing.T) {
-	o := Options{Known: inventory.KnownCause}
+	o := Options{Known: inventory.KnownCauseOn(0)}
 	for _, c := range []struct{ lock, bug, want string }{
 		{"redisson@3.17.1", "renewal-falls-behind", "4.8.0"},
 		{"redisson@3.17.1", "release-hits-next-hold", ""},
