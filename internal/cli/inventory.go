@@ -21,8 +21,10 @@ import (
 
 // inventoryFormats maps each value of --format to its writer.
 var inventoryFormats = map[string]func(*inventory.Inventory, io.Writer) error{
-	"terminal": (*inventory.Inventory).Text, "markdown": (*inventory.Inventory).Markdown,
-	"csv": (*inventory.Inventory).CSV, "sarif": (*inventory.Inventory).SARIF,
+	"terminal": func(v *inventory.Inventory, w io.Writer) error {
+		return v.Document().Write(w, "terminal", show.Columns(w))
+	},
+	"markdown": (*inventory.Inventory).Markdown, "csv": (*inventory.Inventory).CSV, "sarif": (*inventory.Inventory).SARIF,
 }
 
 type inventoryFlags struct {

@@ -2,33 +2,12 @@ package inventory
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
 	"lockchaos/internal/engine/libraries/bugs"
-	"lockchaos/internal/text/markdown"
 	"lockchaos/internal/text/plural"
 )
-
-// facts returns the cells with the version, the TTL and the known bugs of a lock.
-func (l *Lock) facts() []string {
-	return []string{l.release.version(), l.ttl.text, l.release.bugCount()}
-}
-
-// terminalRow puts the facts of a row into one cell before the code, because the code can be long.
-func terminalRow(row []string) string {
-	var facts []string
-	for i, cell := range row[3:] {
-		if i == 1 && cell != "" {
-			cell = "TTL " + cell
-		}
-		if cell != "" {
-			facts = append(facts, cell)
-		}
-	}
-	return strings.TrimRight(strings.Join([]string{row[0], row[1], strings.Join(facts, ", "), row[2]}, "\t"), "\t")
-}
 
 // hintSections returns a section for each kind of hint.
 func (v *Inventory) hintSections(shown func(*Lock) bool) (all []section) {
@@ -41,7 +20,7 @@ func (v *Inventory) hintSections(shown func(*Lock) bool) (all []section) {
 			}
 			row := l.row(l.hints[i].Line)
 			if detail := l.hints[i].detail; detail != "" {
-				row[2] += "  (" + detail + ")"
+				row += " (" + detail + ")"
 			}
 			s.rows = append(s.rows, row)
 		}
@@ -66,32 +45,6 @@ func (v *Inventory) gapSummary() string {
 
 const bugsLegend = "We ran the versions marked seen. Inferred comes from the history of the library. A possible bug needs its condition or kind, or was not checked."
 
-func (v *Inventory) bugsText(w io.Writer) {
-	releases := v.buggyReleases()
-	if len(releases) > 0 {
-		fmt.Fprintf(w, "\nKNOWN BUGS\n%s\n", bugsLegend)
-	}
-	for _, r := range releases {
-		fmt.Fprintf(w, "  %s\n", r.sentence())
-		for _, b := range r.listed() {
-			fmt.Fprintf(w, "    - %s\n", b.line())
-		}
-	}
-}
-
-func (v *Inventory) bugsMarkdown(w io.Writer) {
-	releases := v.buggyReleases()
-	if len(releases) > 0 {
-		fmt.Fprintf(w, "\n### known bugs\n\n%s\n\n", bugsLegend)
-	}
-	for _, r := range releases {
-		fmt.Fprintf(w, "* %s\n", markdown.Text(r.sentence()))
-		for _, b := range r.listed() {
-			fmt.Fprintf(w, "  * %s\n", markdown.Text(b.line()))
-		}
-	}
-}
-
 // factColumns are the columns of the CSV file that factCells fills.
 var factColumns = []string{"version", "version_precision", "version_file", "ttl", "known_bugs", "bugs"}
 
@@ -99,11 +52,7 @@ func (l *Lock) factCells() []string {
 	if l.release == nil {
 		return []string{"", "", "", l.ttl.text, "", ""}
 	}
-	var lines []string
-	for _, b := range l.release.listed() {
-		lines = append(lines, b.line())
-	}
-	return []string{l.release.Text, l.release.precision(), l.release.File, l.ttl.text, l.release.bugCount(), strings.Join(lines, ". ")}
+	return []string{l.release.Text, l.release.precision(), l.release.File, l.ttl.text, l.release.bugCount(), strings.Join(l.release.lines(), ". ")}
 }
 
 // remarks returns the risks of a lock, and then its hints in the form of risks.

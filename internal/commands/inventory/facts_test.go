@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/commands/inventory/manifests"
 	catalogue "lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/libraries/bugs"
+	"lockchaos/internal/report/document"
 )
 
 func TestTTLsAndHints(t *testing.T) {
@@ -79,7 +80,7 @@ func TestVersionsAndBugs(t *testing.T) {
 	const redisPy = "2 possible bugs"
 	var got []string
 	for _, l := range v.Locks {
-		got = append(got, l.File+": "+strings.Join(l.facts(), "; "))
+		got = append(got, fmt.Sprintf("%s: %s; %s; %s", l.File, l.release.version(), l.ttl.text, l.release.bugCount()))
 	}
 	want := []string{
 		"cron/Cron.java: 6.2.0; 1h; 1 documented limit",
@@ -103,7 +104,7 @@ func TestVersionsAndBugs(t *testing.T) {
 	}
 
 	var text, markdown, table, sarif bytes.Buffer
-	for _, err := range []error{v.Text(&text), v.Markdown(&markdown), v.CSV(&table), v.SARIF(&sarif)} {
+	for _, err := range []error{v.Document().Write(&text, "terminal", 0), v.Markdown(&markdown), v.CSV(&table), v.SARIF(&sarif)} {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -115,7 +116,7 @@ func TestVersionsAndBugs(t *testing.T) {
 			}
 		}
 	}
-	if page := markdown.String(); !strings.Contains(page, "`range: =HYPERLINK(1)\\|<b>x</b>`") || !strings.Contains(page, `\|&lt;b&gt;x&lt;/b&gt;`) {
+	if page := markdown.String(); strings.Contains(page, "<b>") || !strings.Contains(page, `range: =HYPERLINK\(1\)\|&lt;b&gt;x&lt;/b&gt;`) {
 		t.Errorf("a version is not text in\n%s", page)
 	}
 	rows, err := csv.NewReader(&table).ReadAll()
@@ -210,10 +211,23 @@ func textOf(t *testing.T, files map[string]string) string {
 		code[name] = &fstest.MapFile{Data: []byte(text)}
 	}
 	var out strings.Builder
-	if err := search(t, code).Text(&out); err != nil {
+	if err := search(t, code).Document().Write(&out, "terminal", 0); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()
+}
+
+func TestLongMarkdownIsWhole(t *testing.T) {
+	const locks = 1000
+	code := fstest.MapFS{}
+	for i := range locks {
+		code[fmt.Sprintf("job%d.py", i)] = &fstest.MapFile{Data: []byte("import redis\nwith redis.lock('a', timeout=1):\n    work()\n")}
+	}
+	var page strings.Builder
+	err := search(t, code).Markdown(&page)
+	if got := strings.Count(page.String(), "\n- job"); err != nil || got < locks || page.Len() < document.MaxMarkdown {
+		t.Errorf("%d of %d locks in %d bytes: %v", got, locks, page.Len(), err)
+	}
 }
 
 func TestUntestedLocksDoNotReassure(t *testing.T) {

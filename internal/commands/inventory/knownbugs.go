@@ -174,6 +174,14 @@ func (r *release) listed() []knownBug {
 	return slices.Concat(r.known, r.possible, r.limits)
 }
 
+// lines describes each listed bug.
+func (r *release) lines() (all []string) {
+	for _, b := range r.listed() {
+		all = append(all, b.line())
+	}
+	return all
+}
+
 // basis says why we think that the version has the bug.
 func (b knownBug) basis() string {
 	basis := map[bugs.Reach]string{bugs.Unchecked: "not checked", bugs.Inferred: "inferred", bugs.Ran: "seen"}[b.reach]

@@ -2,15 +2,15 @@ package inventory
 
 import (
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 
-	"lockchaos/internal/text/markdown"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
 )
@@ -40,7 +40,7 @@ func (v *Inventory) Risky() (all, changed int) {
 // section is a group of locks in the output.
 type section struct {
 	title, text string
-	rows        [][]string // each row has the file and line, the library, the code, and the facts
+	rows        []string
 }
 
 // summary returns the numbers of locks, risks and changes.
@@ -106,7 +106,7 @@ func (v *Inventory) sections() []section {
 		}
 	}
 	if n := len(open.rows) - maxOpen; n > 0 {
-		open.rows = append(open.rows[:maxOpen], []string{fmt.Sprintf("and %d more", n), "", "", "", "", ""})
+		open.rows = append(open.rows[:maxOpen], fmt.Sprintf("and %d more", n))
 	}
 	lost := section{title: "gone", text: "Remove these from " + v.Register + " if they do not come back."}
 	for _, l := range v.Gone {
@@ -116,11 +116,11 @@ func (v *Inventory) sections() []section {
 	for _, l := range v.Imported {
 		imported.rows = append(imported.rows, l.row(l.Line))
 	}
-	return slices.DeleteFunc(append(all, buggy, imported, rest, lost, open), func(s section) bool { return len(s.rows) == 0 })
+	return append(all, buggy, imported, rest, lost, open)
 }
 
 // row describes a lock. line is the line of the lock or of its risk, or 0.
-func (l *Lock) row(line int) []string {
+func (l *Lock) row(line int) string {
 	place := l.File
 	if line > 0 {
 		place += ":" + strconv.Itoa(line)
@@ -132,7 +132,11 @@ func (l *Lock) row(line int) []string {
 	if l.Callers > 0 {
 		library += " (wrapper, " + plural.Count(l.Callers, "use") + ")"
 	}
-	return append([]string{place, library, l.Code}, l.facts()...)
+	facts := []string{library, l.release.version(), "", l.release.bugCount()}
+	if l.ttl.text != "" {
+		facts[2] = "TTL " + l.ttl.text
+	}
+	return place + ": " + strings.Join(slices.DeleteFunc(facts, func(fact string) bool { return fact == "" }), ", ") + ": " + l.Code
 }
 
 // notes returns what was searched and skipped, and some advice.
@@ -166,45 +170,37 @@ func (v *Inventory) notes() []string {
 	return notes
 }
 
-// Text writes the inventory for a terminal.
-func (v *Inventory) Text(out io.Writer) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, strings.Join(v.summary(), "\n"))
-	for _, s := range v.sections() {
-		fmt.Fprintf(w, "\n%s\n", strings.ToUpper(s.title))
-		if s.text != "" {
-			fmt.Fprintln(w, s.text)
+// itemsInABlock keeps each block below document.MaxMarkdown.
+const itemsInABlock = 50
+
+// Document returns the inventory for people.
+func (v *Inventory) Document() document.Document {
+	blocks := document.Paragraphs(document.Key, v.summary()...)
+	add := func(title, text string, items []document.Item) {
+		for part := range slices.Chunk(items, itemsInABlock) {
+			blocks = append(blocks, document.Details{Summary: strings.ToUpper(title), Blocks: []document.Block{document.List{Title: text, Items: part}}})
+			title, text = "", ""
 		}
-		for _, row := range s.rows {
-			fmt.Fprintf(w, "  %s\n", terminalRow(row))
-		}
-		w.Flush()
 	}
-	v.bugsText(w)
-	fmt.Fprintf(w, "\n%s\n", strings.Join(v.notes(), "\n"))
-	return w.Flush()
+	for _, s := range v.sections() {
+		add(s.title, s.text, document.Items(s.rows...))
+	}
+	var releases []document.Item
+	for _, r := range v.buggyReleases() {
+		releases = append(releases, document.Item{Text: r.sentence(), Parts: r.lines()})
+	}
+	add(knownBugs.Title, bugsLegend, releases)
+	return document.Document{Title: "Locks", Blocks: append(blocks, document.Paragraphs(document.Aside, v.notes()...)...)}
 }
 
-// Markdown writes the inventory for a pull request or a document.
-func (v *Inventory) Markdown(w io.Writer) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "## Locks\n\n%s\n", strings.Join(v.summary(), " "))
-	for _, s := range v.sections() {
-		fmt.Fprintf(&b, "\n### %s\n\n", s.title)
-		if s.text != "" {
-			fmt.Fprintf(&b, "%s\n\n", s.text)
-		}
-		b.WriteString(markdown.Head("place", "library", "lock", "version", "TTL", "bugs"))
-		for _, row := range s.rows {
-			b.WriteString(markdown.Row(markdown.Code(row[0]), markdown.Text(row[1]), markdown.Code(row[2]), markdown.Code(row[3]), markdown.Code(row[4]), markdown.Text(row[5])))
-		}
+// Markdown writes the document block by block. As a whole, a long one would be cut, and no page has the rest.
+func (v *Inventory) Markdown(w io.Writer) (err error) {
+	d := v.Document()
+	for _, b := range d.Blocks {
+		err = errors.Join(err, document.Document{Title: d.Title, Blocks: []document.Block{b}}.Markdown(w, document.Full))
+		d.Title = ""
+		fmt.Fprintln(w)
 	}
-	v.bugsMarkdown(&b)
-	b.WriteString("\n")
-	for _, note := range v.notes() {
-		fmt.Fprintf(&b, "* %s\n", markdown.Text(note))
-	}
-	_, err := io.WriteString(w, b.String())
 	return err
 }
 
