@@ -36,7 +36,7 @@ func TestBilling(t *testing.T) {
 					cmd := exec.CommandContext(t.Context(), testtier.Program(t), append([]string{"app", "--twice", "--results", t.TempDir(), "--setup", billing + " setup"}, args...)...)
 					cmd.SysProcAttr = subprocess.Attributes()
 					out, err := cmd.CombinedOutput()
-					if cmd.ProcessState.ExitCode() != c.exit || !strings.Contains(string(out), c.says) {
+					if cmd.ProcessState.ExitCode() != c.exit || !strings.Contains(strings.Join(strings.Fields(string(out)), " "), c.says) {
 						t.Errorf("%s: %v, want exit code %d and %q:\n%s", cmd, err, c.exit, c.says, out)
 					}
 				})

@@ -17,6 +17,7 @@ import (
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
+	"lockchaos/internal/cli/show"
 	"lockchaos/internal/cluster/local"
 	"lockchaos/internal/commands/app"
 	"lockchaos/internal/engine/results"
@@ -63,7 +64,7 @@ func appCommand() *cobra.Command {
   chaos app --require-answer -- go test -count=1 ./...`,
 		Args: needsArgs("a command, for example: chaos app --twice -- python3 job.py", 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o.series.Args = args
+			o.series.Args, o.series.Columns = args, show.Columns(cmd.OutOrStdout())
 			if o.verbose {
 				o.series.Show = cmd.ErrOrStderr()
 			}
@@ -283,7 +284,7 @@ func (o *appOptions) save(out io.Writer, dir string, r appResult) error {
 		err = r.SaveRounds(dir)
 	}
 	if err == nil {
-		fmt.Fprintln(out, "report:", filepath.Join(dir, page.File))
+		fmt.Fprintln(out, "\nreport:", filepath.Join(dir, page.File))
 	}
 	return err
 }

@@ -14,7 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/internal/cli/exit"
+	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/app"
+	"lockchaos/internal/report/document"
 )
 
 const watchHelp = `watch is a proxy between your running system and its Redis. It passes on every command unchanged. Point your system at the address that it prints.
@@ -74,6 +76,5 @@ func watch(ctx context.Context, out io.Writer, servers app.Servers, metrics stri
 		fmt.Fprintf(out, "%s forwards to %s\n", a[0], a[1])
 	}
 	<-ctx.Done()
-	w.Write(out)
-	return nil
+	return w.Document().Terminal(out, document.Screen, show.Columns(out))
 }

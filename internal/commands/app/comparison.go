@@ -1,17 +1,11 @@
 package app
 
 import (
-	_ "embed"
 	"fmt"
-	"io"
-	"strconv"
 	"strings"
-	"text/tabwriter"
-	"time"
 
 	"lockchaos/internal/commands/app/verdict"
 	"lockchaos/internal/engine/results"
-	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/plural"
 )
 
@@ -78,38 +72,6 @@ func compare(c *verdict.Case) *Comparison {
 	return report
 }
 
-// writeStop prints the result of the stop with a number, and how long the others may take.
-func writeStop(out io.Writer, s Stop, number, of int, left time.Duration) {
-	result, note := s.Result, ""
-	if s.Note != "" {
-		note = " (" + s.Note + ")"
-	}
-	if result == verdict.Damage {
-		result = strings.ToUpper(result)
-	} else if left >= 5*time.Second {
-		note += fmt.Sprintf("   [%v left]", left.Round(time.Second))
-	}
-	fmt.Fprintf(out, "  %*d/%d  %-11s %s%s\n", len(strconv.Itoa(of)), number, of, result, shorten(s.At), note)
-	table := tabwriter.NewWriter(out, 0, 0, 5, ' ', 0)
-	defer table.Flush()
-	for i, d := range s.Differences {
-		if i == 2*maxListed {
-			fmt.Fprintf(table, "    and %d more\n", len(s.Differences)-i)
-			break
-		}
-		fmt.Fprintf(table, "    %s\tone after the other: %s\toverlapped: %s\n", shorten(d.What), shorten(d.Serial), shorten(d.Overlapped))
-	}
-}
-
-func (c *Comparison) write(out io.Writer) {
-	if len(c.Varying) > 0 {
-		fmt.Fprintln(out, "not compared, because serial runs differ:", clean.Line(strings.Join(c.Varying, ", "), 500))
-	}
-	for _, text := range c.Notes {
-		fmt.Fprintln(out, "note:", text)
-	}
-}
-
 const (
 	overtakenOrder = "the first copy was stopped, the second ran as far as it could, and then the first went on"
 	crossedOrder   = "both copies read, the first one wrote, and then the second"
@@ -173,11 +135,8 @@ func (c *Comparison) Conclusion() string {
 
 func (c *Comparison) reasons() string { return strings.Join(c.Open, " ") }
 
-//go:embed comparison.tmpl
-var comparisonText string
-
 // Save writes the result into a directory: a page, and the same data as JSON.
-func (c *Comparison) Save(dir string) error { return savePage(dir, parsePage(comparisonText), c) }
+func (c *Comparison) Save(dir string) error { return savePage(dir, c, c.document()) }
 
 // SaveRounds writes all that was judged into a directory. The file holds the data of the application.
 func (c *Comparison) SaveRounds(dir string) error { return results.Save(dir, roundsFile, c.rounds) }

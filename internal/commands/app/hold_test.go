@@ -202,7 +202,7 @@ func TestRenewedLease(t *testing.T) {
 	trial.observe(sentAt(trial.Holds[0].From.Add(35*time.Second), "EVAL", "release", "1", "lock", "me"), key, fresh, witness.Look{})
 	trial.Holds[0].Until = trial.Holds[0].To.Add(25 * time.Second)
 	var out bytes.Buffer
-	learn([]*Trial{trial.snapshot()}).write(&out)
+	show(&out, 0, learn([]*Trial{trial.snapshot()}).list(""))
 	if want := "1 of 1 holds were renewed. The longest took 35s, which is 117% of the TTL. At most 33% of a lease"; !strings.Contains(out.String(), want) {
 		t.Error(&out)
 	}

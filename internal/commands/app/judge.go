@@ -3,9 +3,7 @@ package app
 import (
 	"cmp"
 	"fmt"
-	"html/template"
 	"slices"
-	"strings"
 	"time"
 
 	"lockchaos/checker/timeline"
@@ -35,9 +33,8 @@ type Answer struct {
 	Evidence []string `json:"evidence"` // in full sentences
 	Advice   string   `json:"advice"`
 
-	Picture   template.HTML     `json:"-"`
-	Moments   []timeline.Moment `json:"-"`
-	History   string            `json:"history,omitempty"` // the name of a file
+	History   string             `json:"history,omitempty"` // the name of a file
+	timeline  *timeline.Timeline // nil if the page has no picture of it
 	result    *Result
 	seen      *sighting
 	unseen    []string // why some writes, or their effects, were not seen
@@ -255,20 +252,6 @@ func (a *Answer) judgeAfterFault(s sighting) (Verdict, string) {
 		return NoAnswer, noWrongWrite
 	}
 	return Harmless, "No write without the lock was seen."
-}
-
-// ID identifies the answer on a page.
-func (a Answer) ID() string { return strings.TrimSuffix(a.History, ".jsonl") }
-
-// Tone is the CSS class for the colour of the verdict.
-func (a Answer) Tone() string {
-	switch a.Verdict {
-	case NotFenced:
-		return "violated"
-	case Fenced, Harmless:
-		return "safe"
-	}
-	return "inconclusive"
 }
 
 func (a *Answer) say(format string, args ...any) {

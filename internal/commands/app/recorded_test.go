@@ -76,9 +76,10 @@ func decode[T any](t *testing.T, text []byte) (v T) {
 func printed(c *Comparison) string {
 	var out bytes.Buffer
 	for _, s := range c.Stops {
-		writeStop(&out, s, 1, 1, 0)
+		out.WriteString(s.String())
+		show(&out, 0, s.differences(2*maxListed, shorten))
 	}
-	c.write(&out)
+	show(&out, 0, c.remarks())
 	return strings.Join(strings.Fields(out.String()+c.Conclusion()), " ")
 }
 

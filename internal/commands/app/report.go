@@ -1,24 +1,19 @@
 package app
 
 import (
-	_ "embed"
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"html/template"
-	"io"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"lockchaos/checker/timeline"
 	"lockchaos/internal/engine/results"
-	"lockchaos/internal/report/drawing"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/page"
 	"lockchaos/internal/text/clean"
-	"lockchaos/internal/text/plural"
-	"lockchaos/internal/text/program"
 )
 
 // Report is the result of a series of runs.
@@ -64,65 +59,7 @@ func (k *Knowledge) List() []Lock {
 	return list
 }
 
-// write prints the locks, and the keys that may be locks.
-func (k *Knowledge) write(w io.Writer) {
-	for _, l := range k.List() {
-		l.Write(w)
-	}
-	for _, a := range k.advisory {
-		fmt.Fprintf(w, "  %s\n", a)
-	}
-	for _, d := range k.doubts[:min(len(k.doubts), maxListed)] {
-		fmt.Fprintf(w, "  %s\n", d)
-	}
-	for _, pattern := range k.Names.Locks {
-		if k.Locks[pattern] == nil {
-			fmt.Fprintf(w, "  --lock '%s' fits no key that a client has set\n", shorten(pattern))
-		}
-	}
-}
-
-// Write prints how the quiet runs used the lock.
-func (l Lock) Write(w io.Writer) {
-	u := l.Use
-	fmt.Fprintf(w, "  %s  %s, %s\n", shorten(l.Pattern), plural.Count(u.Holds, "hold"), u.Waits())
-	if u.Lease == 0 {
-		fmt.Fprintf(w, "    It never expires: if its holder crashes, it stays locked.\n")
-	} else if u.Renewed > 0 {
-		fmt.Fprintf(w, "    TTL %v. %s\n", rounded(u.Lease), u.renewals())
-	} else {
-		fmt.Fprintf(w, "    TTL %v. Holds used %s of it (median), at most %s.\n", rounded(u.Lease), percent(u.Median), percent(u.Longest))
-	}
-	for i, g := range l.Guards {
-		if i == maxListed {
-			fmt.Fprintf(w, "    and %s\n", plural.Count(len(l.Guards)-i, "more statement"))
-			break
-		}
-		fmt.Fprintf(w, "    protects %s (%d of %d)\n", shorten(g.Text), g.Under, g.Of)
-	}
-	for _, problem := range u.Problems() {
-		fmt.Fprintf(w, "    ! %s\n", problem)
-	}
-}
-
 const maxListed = 5
-
-func (u Use) renewals() string {
-	return fmt.Sprintf("%d of %d holds were renewed. The longest took %v, which is %s of the TTL. At most %s of a lease passed without a renewal.",
-		u.Renewed, u.Holds, rounded(u.Held), percent(float64(u.Held)/float64(u.Lease)), percent(u.Longest))
-}
-
-// Waits describes how often and how long owners waited for the lock.
-func (u Use) Waits() string {
-	if u.Refused == 0 {
-		return "no waits"
-	}
-	text := plural.Either(u.Refused, "refused try", "refused tries")
-	if u.Waited > 0 {
-		text += fmt.Sprintf(", %s of up to %v", plural.Count(u.Waited, "wait"), max(time.Millisecond, u.Wait.Round(time.Millisecond)))
-	}
-	return text
-}
 
 // Problems describes mistakes in the use of a lock that already show in the quiet runs.
 func (u Use) Problems() []string {
@@ -141,33 +78,6 @@ func (u Use) Problems() []string {
 	add(u.NeverReleased, u.Holds, "holds were never released.")
 	return list
 }
-
-// Write prints the result of an experiment.
-func (o Outcome) Write(w io.Writer) {
-	result := "passed"
-	if o.Failed {
-		result = "FAILED  " + shorten(o.Failure)
-	} else if slices.ContainsFunc(o.Answers, func(a Answer) bool { return a.Verdict == NotFenced }) {
-		result = "NOT FENCED"
-	} else if slices.ContainsFunc(o.Answers, func(a Answer) bool { return a.Verdict == NoAnswer || a.Verdict == Untested }) {
-		result = "nothing proved"
-	}
-	fmt.Fprintf(w, "%-13s %s\n", o.Fault, result)
-	for _, a := range o.Answers {
-		where := ""
-		if len(o.Answers) > 1 {
-			where = shorten(a.Lock) + ": "
-		}
-		if a.Verdict == NoAnswer {
-			where = "NO ANSWER  " + where
-		}
-		fmt.Fprintf(w, "  %s%s\n", where, strings.Join(append(slices.Clone(a.Evidence), a.Advice), "\n  "))
-	}
-}
-
-func percent(part float64) string { return fmt.Sprintf("%.0f%%", 100*part) }
-
-func rounded(d time.Duration) time.Duration { return d.Round(10 * time.Millisecond) }
 
 func shorten(text string) string { return clean.Line(strings.Join(strings.Fields(text), " "), 160) }
 
@@ -238,19 +148,6 @@ func (a Answer) leavesDoubt() bool {
 	return a.Fault == NoLock || a.Fault == Expire || a.Accepted+a.Alone > 0 || len(a.unseen) > 0
 }
 
-//go:embed page.tmpl
-var pageText string
-
-func parsePage(text string) *template.Template {
-	return template.Must(template.New("page").Funcs(pageFuncs).Parse(text))
-}
-
-var pageFuncs = template.FuncMap{
-	"css": func() template.CSS { return template.CSS(page.CSS()) }, "time": drawing.Time, "percent": percent, "program": program.Name,
-	"plain": func(s string) string { return clean.Line(s, 1000) },
-	"join":  func(words []string) string { return strings.Join(words, " ") },
-}
-
 // Save writes the report into a directory: a page, and the same data as JSON. For each experiment,
 // it writes the history of the worst lock. For each kind of lock, it writes how long the lock was
 // held.
@@ -282,7 +179,7 @@ func (r *Report) Save(dir string) error {
 			return err
 		}
 	}
-	return savePage(dir, parsePage(pageText), r)
+	return savePage(dir, r, r.document())
 }
 
 // SaveRounds writes all that was judged into a directory. The file holds the data of the application.
@@ -298,19 +195,12 @@ func (r *Report) SaveRounds(dir string) error {
 	return results.Save(dir, roundsFile, all)
 }
 
-func savePage(dir string, t *template.Template, r any) error {
-	if err := results.Save(dir, File, r); err != nil {
-		return err
-	}
-	f, err := os.Create(filepath.Join(dir, page.File))
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	return t.Execute(f, r)
+func savePage(dir string, result any, d document.Document) error {
+	var b bytes.Buffer
+	return errors.Join(results.Save(dir, File, result), d.HTML(&b), results.SaveBytes(dir, page.File, b.Bytes()))
 }
 
-// save writes the history of an answer, and draws its picture.
+// save writes the history of an answer, and keeps its timeline if that shows a stale write or a foreign release.
 func (a *Answer) save(dir, name string) error {
 	h := a.result.History(a.result.worst(a.Lock))
 	if h == nil { // the lock was not used
@@ -321,7 +211,7 @@ func (a *Answer) save(dir, name string) error {
 		return err
 	}
 	if a.Accepted+a.Refused+a.Destroyed > 0 {
-		a.Picture, a.Moments = template.HTML(drawing.Timeline(t, name)), t.Moments
+		a.timeline = t
 	}
 	a.History = name + ".jsonl"
 	var b strings.Builder

@@ -20,9 +20,10 @@ import (
 
 // Command is the application's own test.
 type Command struct {
-	Args []string
-	Env  []string // NAME=redis, NAME=postgres, or a text with {redis} or {postgres}
-	Show io.Writer
+	Args    []string
+	Env     []string // NAME=redis, NAME=postgres, or a text with {redis} or {postgres}
+	Show    io.Writer
+	Columns int // the width of the printed results; 0 for no wrapping
 	// Stop is the time limit for one run. If it is 0, Do derives it from the duration of the quiet
 	// runs.
 	Stop time.Duration

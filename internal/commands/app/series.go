@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/plural"
 )
 
@@ -57,8 +58,8 @@ func (lab *Lab) Do(ctx context.Context, s Series, out io.Writer) (*Report, error
 	if len(rep.Locks)+len(rep.Advisory) == 0 {
 		return nil, q.missing(trials)
 	}
-	fmt.Fprintf(out, "%-13s %s passed\n", "quiet", plural.Count(s.Quiet, "run"))
-	if q.known.write(out); len(rep.Locks) == 0 || len(s.Faults) == 0 {
+	show(out, s.Columns, document.Paragraph{Text: "quiet: " + plural.Count(s.Quiet, "run") + " passed"}, q.known.list(""))
+	if len(rep.Locks) == 0 || len(s.Faults) == 0 {
 		return rep, nil
 	}
 	for _, r := range quiet {
@@ -71,7 +72,7 @@ func (lab *Lab) Do(ctx context.Context, s Series, out io.Writer) (*Report, error
 		if err != nil {
 			return rep, err
 		}
-		o.Write(out)
+		show(out, s.Columns, o.blocks()...)
 		rep.Trials = append(rep.Trials, *o)
 	}
 	return rep, nil
@@ -257,7 +258,7 @@ func (q *inquiry) missing(trials []*Trial) error {
 			"give the variable of the address with --env NAME=redis, or its port with --listen")
 	}
 	var doubts strings.Builder
-	q.known.write(&doubts)
+	show(&doubts, 0, q.known.list(""))
 	return settingError("no lock was found in the %s that the command sent to Redis. Name its key with --lock PATTERN%s",
-		plural.Count(seen, "command"), strings.TrimRight("\n"+doubts.String(), "\n"))
+		plural.Count(seen, "command"), strings.TrimRight(doubts.String(), "\n"))
 }

@@ -151,8 +151,8 @@ func TestLargeKeysAreNotRead(t *testing.T) {
 func TestKeysOfUnknownSizeAreNotRead(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ removed, rights, want string }{
-		"no MEMORY":        {removed: "MEMORY", want: "a  1 hold"},
-		"MEMORY denied":    {rights: "-memory", want: "a  1 hold"},
+		"no MEMORY":        {removed: "MEMORY", want: "a has 1 hold"},
+		"MEMORY denied":    {rights: "-memory", want: "a has 1 hold"},
 		"OBJECT is denied": {removed: "MEMORY", rights: "-object", want: "does not tell the size"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -179,7 +179,7 @@ func TestKeysOfUnknownSizeAreNotRead(t *testing.T) {
 			talk(t, w.redis[0].addr, fmt.Sprintf("EVAL %q 1 a owner-123456 60000", takeHash))
 			talk(t, w.redis[0].addr, fmt.Sprintf("EVAL %q 2 a mark owner-123456", freeHash))
 			var out bytes.Buffer
-			if w.Write(&out); !strings.Contains(out.String(), c.want) {
+			if show(&out, 0, w.Document().Blocks...); !strings.Contains(out.String(), c.want) {
 				t.Errorf("want %q:\n%s", c.want, &out)
 			}
 		})
@@ -284,7 +284,7 @@ func TestWatchUnderContention(t *testing.T) {
 			}
 			wg.Wait()
 			var out bytes.Buffer
-			w.Write(&out)
+			show(&out, 0, w.Document().Blocks...)
 			locks, n := w.Locks(), int(taken.Load())
 			if len(locks) != 1 || strings.Contains(out.String(), "mark:") {
 				t.Fatal(&out)
@@ -308,8 +308,8 @@ func TestWatchAdmitsGaps(t *testing.T) {
 		user, earlier, want string
 		commands            []string
 	}{
-		"no rights":  {user: "blind:pw@", commands: []string{take, free}, want: "no lock was used\n  ! The result lacks 1 command on possible locks, because the user in --redis may not read them"},
-		"no replies": {commands: []string{take, "CLIENT REPLY SKIP\r\n" + free}, want: "no lock was used\n  ! The result lacks 1 command on possible locks, because a connection"},
+		"no rights":  {user: "blind:pw@", commands: []string{take, free}, want: "no lock was used\n\nThe result lacks 1 command on possible locks, because the user in --redis may not read them"},
+		"no replies": {commands: []string{take, "CLIENT REPLY SKIP\r\n" + free}, want: "no lock was used\n\nThe result lacks 1 command on possible locks, because a connection"},
 		"older lock": {earlier: "HSET a:1 owner-123456 1", commands: []string{renew, renew}, want: "no lock was used\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -319,7 +319,7 @@ func TestWatchAdmitsGaps(t *testing.T) {
 				talk(t, w.redis[0].addr, command)
 			}
 			var out bytes.Buffer
-			if w.Write(&out); !strings.HasPrefix(out.String(), c.want) {
+			if show(&out, 0, w.Document().Blocks...); !strings.HasPrefix(out.String(), "\n"+c.want) {
 				t.Errorf("got:\n%s\nwant:\n%s", &out, c.want)
 			}
 		})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lockchaos/internal/commands/app/verdict"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/sys/concurrent"
 )
 
@@ -78,8 +79,7 @@ func (lab *Lab) Twice(ctx context.Context, t Twice, out io.Writer) (*Comparison,
 	if err := c.survey(ctx, start); err != nil {
 		return nil, err
 	}
-	fmt.Fprintln(out, "one after the other")
-	c.known.write(out)
+	show(out, t.Columns, c.known.list("one after the other"))
 	if err := c.observeSerial(ctx); err != nil {
 		return nil, err
 	}
@@ -93,7 +93,9 @@ func (lab *Lab) Twice(ctx context.Context, t Twice, out io.Writer) (*Comparison,
 	if t.Check != "" {
 		report.Observed = append(report.Observed, "your check")
 	}
-	report.write(out)
+	if remarks := report.remarks(); len(remarks.Items) > 0 {
+		show(out, t.Columns, remarks)
+	}
 	return report, nil
 }
 
@@ -235,7 +237,7 @@ func (c *contest) playStops(ctx context.Context, out io.Writer) error {
 		tasks = append(tasks, c.overlap(ctx, c.concealed, at))
 	}
 	if len(stops) > 0 {
-		fmt.Fprintln(out, c.heading())
+		show(out, c.Columns, document.Paragraph{Text: c.heading()})
 	}
 	var played []*round
 	for i := range tasks {
@@ -251,13 +253,20 @@ func (c *contest) playStops(ctx context.Context, out io.Writer) error {
 			continue
 		}
 		if stops[i-1].Crossed && !stops[i-2].Crossed {
-			fmt.Fprintln(out, "crossed: both copies read and stop before the same write. The first copy writes, and then the second")
+			show(out, c.Columns, document.Paragraph{Text: "crossed: both copies read and stop before the same write. The first copy writes, and then the second"})
 		}
 		s, err := c.settle(ctx, stops[i-1], played[i])
 		if err != nil {
 			return err
 		}
-		writeStop(out, stopOf(s), i, len(stops), time.Since(began)/time.Duration(len(played))*time.Duration(len(tasks)-len(played)))
+		line := fmt.Sprintf("  %d/%d  %s", i, len(stops), stopOf(s))
+		if left := time.Since(began) / time.Duration(len(played)) * time.Duration(len(tasks)-len(played)); s.Result != verdict.Damage && left >= 5*time.Second {
+			line += fmt.Sprintf("   [%v left]", left.Round(time.Second))
+		}
+		fmt.Fprintln(out, line)
+		if len(s.Differences) > 0 {
+			show(out, c.Columns, stopOf(s).differences(2*maxListed, shorten))
+		}
 		if s.Result == verdict.Damage {
 			break
 		}

@@ -297,14 +297,3 @@ func startMariaDB(t *testing.T) string {
 	}
 	return "127.0.0.1:" + port
 }
-
-func TestComparisonPageShowsText(t *testing.T) {
-	const hostile = "<script>alert(1)</script>"
-	c := Comparison{Command: []string{hostile}, Verdict: Damage, Varying: []string{hostile}, Stops: []Stop{
-		{At: hostile, Outputs: []string{hostile}, Differences: []Difference{{What: hostile, Serial: hostile, Overlapped: hostile}}},
-	}}
-	var page strings.Builder
-	if err := parsePage(comparisonText).Execute(&page, &c); err != nil || strings.Contains(page.String(), "<script") || !strings.Contains(page.String(), "&lt;script") {
-		t.Errorf("%v: %s", err, page.String())
-	}
-}

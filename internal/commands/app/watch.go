@@ -3,13 +3,13 @@ package app
 import (
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/text/plural"
 )
@@ -56,21 +56,22 @@ func (w *Watcher) Addresses() [][2]string {
 // Locks returns how the locks were used within the window.
 func (w *Watcher) Locks() []Lock { return w.learn().List() }
 
-// Write prints how the locks were used within the window, and which other keys may be locks.
-func (w *Watcher) Write(out io.Writer) {
-	known := w.learn()
+// Document says how the locks were used within the window, and which other keys may be locks.
+func (w *Watcher) Document() document.Document {
+	known, title := w.learn(), ""
 	switch {
 	case len(known.Locks)+len(known.advisory) > 0:
 	case len(known.doubts) > 0:
-		fmt.Fprintln(out, "no key proved to be a lock")
+		title = "no key proved to be a lock"
 	default:
-		fmt.Fprintln(out, "no lock was used")
+		title = "no lock was used"
 	}
-	known.write(out)
-	missed := w.missed()
+	blocks, missed := []document.Block{document.Paragraph{Text: title}, known.list("")}, w.missed()
 	for _, reason := range slices.Sorted(maps.Keys(missed)) {
-		fmt.Fprintf(out, "  ! The result lacks %s on possible locks, because %s.\n", plural.Count(missed[reason].count, "command"), reason)
+		text := fmt.Sprintf("The result lacks %s on possible locks, because %s.", plural.Count(missed[reason].count, "command"), reason)
+		blocks = append(blocks, document.Paragraph{Text: text, Tone: document.Unclear})
 	}
+	return document.Document{Blocks: blocks}
 }
 
 func (w *Watcher) missed() map[string]missed {

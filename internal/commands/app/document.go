@@ -1,0 +1,229 @@
+package app
+
+import (
+	"fmt"
+	"html"
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/internal/commands/app/verdict"
+	"lockchaos/internal/report/document"
+	"lockchaos/internal/report/drawing"
+	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/program"
+)
+
+// This file turns results into blocks. The terminal gets each block as soon as its runs have ended, and the page gets all.
+
+// show prints blocks after an empty line. A broken output does not end the runs.
+func show(out io.Writer, width int, blocks ...document.Block) {
+	fmt.Fprintln(out)
+	_ = document.Document{Blocks: blocks}.Terminal(out, document.Screen, width)
+}
+
+// list has the locks, and the keys that may be locks.
+func (k *Knowledge) list(title string) document.List {
+	list := lockList(title, k.List(), k.advisory, k.doubts[:min(len(k.doubts), maxListed)], maxListed)
+	for _, pattern := range k.Names.Locks {
+		if k.Locks[pattern] == nil {
+			list.Items = append(list.Items, document.Item{Text: fmt.Sprintf("--lock '%s' fits no key that a client has set", shorten(pattern))})
+		}
+	}
+	return list
+}
+
+// lockList says how the locks were used. It names at most some of the statements that each one protects.
+func lockList(title string, locks []Lock, advisory []Advisory, doubts []Doubt, most int) document.List {
+	list := document.List{Title: title}
+	for _, l := range locks {
+		parts := []string{l.Use.lease()}
+		for _, g := range l.Guards[:min(len(l.Guards), most)] {
+			parts = append(parts, fmt.Sprintf("protects %s (%d of %d)", shorten(g.Text), g.Under, g.Of))
+		}
+		if more := len(l.Guards) - most; more > 0 {
+			parts = append(parts, "and "+plural.Count(more, "more statement"))
+		}
+		for _, problem := range l.Use.Problems() {
+			parts = append(parts, "PROBLEM: "+problem)
+		}
+		list.Items = append(list.Items, document.Item{Text: fmt.Sprintf("%s has %s, %s", shorten(l.Pattern), plural.Count(l.Use.Holds, "hold"), l.Use.waits()), Parts: parts})
+	}
+	for _, a := range advisory {
+		list.Items = append(list.Items, document.Item{Text: a.String()})
+	}
+	for _, d := range doubts {
+		list.Items = append(list.Items, document.Item{Text: d.String()})
+	}
+	return list
+}
+
+func (u Use) lease() string {
+	switch {
+	case u.Lease == 0:
+		return "It never expires: if its holder crashes, it stays locked."
+	case u.Renewed > 0:
+		return fmt.Sprintf("TTL %v. %d of %d holds were renewed. The longest took %v, which is %s of the TTL. At most %s of a lease passed without a renewal.",
+			rounded(u.Lease), u.Renewed, u.Holds, rounded(u.Held), percent(float64(u.Held)/float64(u.Lease)), percent(u.Longest))
+	}
+	return fmt.Sprintf("TTL %v. Holds used %s of it (median), %s (p99), at most %s.", rounded(u.Lease), percent(u.Median), percent(u.P99), percent(u.Longest))
+}
+
+func (u Use) waits() string {
+	if u.Refused == 0 {
+		return "no waits"
+	}
+	text := plural.Either(u.Refused, "refused try", "refused tries")
+	if u.Waited > 0 {
+		text += fmt.Sprintf(", %s of up to %v", plural.Count(u.Waited, "wait"), max(time.Millisecond, u.Wait.Round(time.Millisecond)))
+	}
+	return text
+}
+
+func percent(part float64) string { return fmt.Sprintf("%.0f%%", 100*part) }
+
+func rounded(d time.Duration) time.Duration { return d.Round(10 * time.Millisecond) }
+
+// blocks has the result of an experiment, and the answer for each lock.
+func (o Outcome) blocks() []document.Block {
+	result, tone := "passed", document.Good
+	var list document.List
+	for _, a := range o.Answers {
+		if a.Verdict == NotFenced {
+			result, tone = "NOT FENCED", document.Bad
+		} else if tone == document.Good && (o.Failed || a.Verdict == NoAnswer || a.Verdict == Untested) {
+			result, tone = "nothing proved", document.Unclear
+		}
+		list.Items = append(list.Items, document.Item{Text: fmt.Sprintf("%s (%s)", shorten(a.Lock), a.Verdict), Parts: append(slices.Clone(a.Evidence), a.Advice)})
+	}
+	if o.Failed {
+		result = "FAILED: " + shorten(o.Failure)
+	}
+	return []document.Block{document.Paragraph{Text: fmt.Sprintf("%s: %s", o.Fault, result), Tone: tone}, list}
+}
+
+// document is the page of a saved report.
+func (r *Report) document() document.Document {
+	blocks := []document.Block{
+		document.Paragraph{Text: r.Reach(), Style: document.Key},
+		document.Code{Label: "the command ran " + plural.Count(r.Quiet, "time") + " without a fault, then with each fault", Text: program.Line(r.Command)},
+		document.Paragraph{Text: "A failure counts as damage if it repeats when two owners work at once, and does not happen without a fault.", Style: document.Aside},
+	}
+	var evidence []document.Block
+	for _, o := range r.Trials {
+		blocks, evidence = append(blocks, o.blocks()...), append(evidence, o.evidence())
+	}
+	uses := []document.Block{lockList("", r.Locks, r.Advisory, r.Doubts, math.MaxInt)}
+	for _, l := range r.Locks {
+		if l.Use.Lease > 0 {
+			uses = append(uses, l.longestHolds())
+		}
+	}
+	blocks = append(blocks, document.Details{Summary: "How the locks are used", Blocks: uses})
+	return document.Document{Title: r.Headline(), CSS: drawing.CSS, Blocks: append(blocks, evidence...)}
+}
+
+func (l Lock) longestHolds() document.Details {
+	var holds []string
+	for _, h := range l.Use.Closest {
+		holds = append(holds, fmt.Sprintf("%s: %s, %s of the TTL, %s", h.Key, drawing.Time(h.Took()), percent(h.Used()), h.End))
+	}
+	return document.Details{Summary: "The holds of " + shorten(l.Pattern) + " that used most of the TTL", IsFolded: true, Blocks: []document.Block{
+		document.List{Items: document.Items(holds...)},
+		document.Code{Label: "to estimate how often this lock expires too early", Text: fmt.Sprintf("%s odds --ttl %v --rate 1/s --work %s", program.Name(), l.Use.Lease, l.Times)},
+	}}
+}
+
+const pictureLegend = "The picture shows the lock of this kind with the most stale writes. Hosts (w1, w2) are the owners of the lock. " +
+	"A full bar means that the owner believes that it has the lock, and a light bar is its lease. " +
+	"In the row of the resource, each dot is a write that the lock protects. It has a red ring if a rival had changed the data before. " +
+	"hold-write: the experiment delayed this write."
+
+// evidence has the files of an experiment, and a picture for each lock that it has harmed.
+func (o Outcome) evidence() document.Details {
+	var blocks []document.Block
+	for _, a := range o.Answers {
+		if a.timeline == nil {
+			continue
+		}
+		moments := document.List{IsNumbered: true}
+		for _, m := range a.timeline.Moments {
+			moments.Items = append(moments.Items, document.Item{Text: drawing.Time(m.T) + ": " + m.Words})
+		}
+		picture := document.Picture{Title: a.Lock, SVG: drawing.Timeline(a.timeline, strings.TrimSuffix(a.History, ".jsonl"))}
+		blocks = append(blocks, document.Figure{Pictures: []document.Picture{picture}, Caption: pictureLegend + " The history is in " + a.History + ".", IsWide: true}, moments)
+	}
+	if o.Failed {
+		blocks = append(blocks, document.Paragraph{Text: "The output of the command is in " + o.Output + "."})
+	}
+	return document.Details{Summary: "The experiment " + string(o.Fault), Blocks: blocks}
+}
+
+func (s Stop) String() string {
+	result, note := s.Result, ""
+	if result == verdict.Damage {
+		result = strings.ToUpper(result)
+	}
+	if s.Note != "" {
+		note = " (" + s.Note + ")"
+	}
+	return fmt.Sprintf("%-11s %s%s", result, shorten(s.At), note)
+}
+
+// differences has at most some of the values that no serial order gives. fit may shorten each text.
+func (s Stop) differences(most int, fit func(string) string) document.Table {
+	var rows []document.Row
+	for _, d := range s.Differences[:min(len(s.Differences), most)] {
+		rows = append(rows, document.Row{Label: fit(d.What), Cells: []document.Cell{{Text: fit(d.Serial)}, {Text: fit(d.Overlapped), Tone: document.Bad}}})
+	}
+	if more := len(s.Differences) - most; more > 0 {
+		rows[most-1].Label += fmt.Sprintf(" (%d more values are on the page)", more)
+	}
+	return document.Table{Corner: "value", Columns: []document.Column{{Name: "one after the other"}, {Name: "overlapped"}}, Groups: [][]document.Row{rows}, HasProse: true}
+}
+
+// remarks has what the comparison leaves out.
+func (c *Comparison) remarks() document.List {
+	list := document.List{Title: "Notes", Items: document.Items(c.Notes...)}
+	if len(c.Varying) > 0 {
+		list.Items = append(list.Items, document.Item{Text: "not compared, because serial runs differ: " + strings.Join(c.Varying, ", ")})
+	}
+	return list
+}
+
+const twiceMethod = "Two copies ran one after the other, and then overlapped: the first stopped, the second ran, and the first went on. " +
+	"At a stop with both copies, the second stopped before the same write, and went on last. " +
+	"When the first copy stopped, chaos ended each lease that it had found in Redis."
+
+// document is the page of a comparison.
+func (c *Comparison) document() document.Document {
+	tone := map[Verdict]document.Tone{Damage: document.Bad, NoDamage: document.Good, NoAnswer: document.Unclear}[c.Verdict]
+	blocks := []document.Block{document.Paragraph{Text: c.Conclusion(), Tone: tone}, document.Code{Label: "the command", Text: program.Line(c.Command)}}
+	stops := document.List{IsNumbered: true}
+	for _, s := range c.Stops {
+		stops.Items = append(stops.Items, document.Item{Text: s.Result + ": " + s.At, Parts: []string{s.Note}})
+		if len(s.Differences) > 0 {
+			blocks = append(blocks, document.Details{Summary: "Stopped " + s.At, Blocks: []document.Block{s.differences(math.MaxInt, strings.TrimSpace), s.outputs()}})
+		}
+	}
+	return document.Document{Title: "Two copies at once: " + string(c.Verdict), Blocks: append(blocks,
+		document.Details{Summary: "Stops", Blocks: []document.Block{stops, document.Paragraph{Text: twiceMethod, Style: document.Aside}}},
+		document.Details{Summary: "What was observed", Blocks: []document.Block{
+			document.Paragraph{Text: "Compared: " + strings.Join(c.Observed, ", ") + "."},
+			document.List{Title: "Not compared, because they count as reads", Items: document.Items(c.Reads...)},
+			lockList("Locks", c.Locks, c.Advisory, c.Doubts, math.MaxInt), c.remarks(),
+		}},
+	)}
+}
+
+// outputs has the last lines of both copies.
+func (s Stop) outputs() (f document.Figure) {
+	for i, text := range s.Outputs {
+		if text != "" {
+			f.Pictures = append(f.Pictures, document.Picture{Title: fmt.Sprintf("Output of copy %d", i+1), SVG: "<pre>" + html.EscapeString(text) + "</pre>"})
+		}
+	}
+	return f
+}
