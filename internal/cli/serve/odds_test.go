@@ -20,7 +20,7 @@ func TestOdds(t *testing.T) {
 		says  string
 	}{
 		{"", 200, "TTL 1s: 27,"},
-		{"?ttl=30s&workers=2&rate=1/min&pauses=", 200, "TTL 30s: "},
+		{"?ttl=30s&workers=2&rate=1/min&pauses=", 200, "TTL 30s, if workers never pause: "},
 		{"?pauses=", 200, "workers are assumed never to pause"},
 		{"?work=/etc/passwd", 400, "expected a time such as 40ms"},
 		{"?pauses=6/h,/etc/passwd", 400, "expected a time such as 40ms"},
