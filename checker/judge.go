@@ -54,7 +54,7 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 		Oracles: reports, Phases: r.Phases(), Faults: aroundFaults(r), Margin: margin(r), Counts: counts(r), Latencies: phaseLatencies(r),
 	}
 	v.SeveralHolders, v.NoHolder = r.Holders()
-	v.Outage = longOutage(r)
+	v.Outage = longestOutage(r)
 	v.Basis, v.Caveats = basis(r), caveats(r)
 	if !r.History.Header.Stepped { // a schedule is only one of many
 		v.Unused = unused(r)

@@ -2,34 +2,52 @@ package checker
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"lockchaos/checker/facts"
+	"lockchaos/checker/outage"
+	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/duration"
 )
 
-// Outage is a time in which hosts asked for the lock, and nobody got it. Words also names its fault.
+// Outage is a time in which a new job would be late, as the mean of the workers. Words also names its fault.
 type Outage struct {
 	Length time.Duration `json:"length"`
 	Words  string        `json:"words"`
 }
 
-// longOutage returns the value of Verdict.Outage. A lost release blocks every lock for one lease, so a long
-// outage lasts for more than two.
-func longOutage(r *facts.Run) *Outage {
-	least := max(r.Tolerance.Wedge, time.Second)
-	mayHaveOne := func(l *facts.Lock) bool { return longWithoutGrant(l, r.End().T, least) }
-	if r.History.Header.Stepped || !slices.ContainsFunc(r.Locks, mayHaveOne) {
+// longestOutage returns the value of Verdict.Outage.
+func longestOutage(r *facts.Run) *Outage {
+	h := r.History.Header
+	if h.Stepped || h.Unseen { // chaos holds back the calls of such runs
 		return nil
 	}
-	from, to, by := r.LongestOutage()
-	if to-from <= least {
+	var longest outage.Outage
+	for _, l := range r.Locks {
+		if o := outage.New(r, l, true).Longest(); o.Lost > longest.Lost {
+			longest = o
+		}
+	}
+	if longest.Lost == 0 || longest.Lost < tolerance.LeastOutage(h.TTL) {
 		return nil
 	}
-	words := fmt.Sprintf("nobody got the lock for %s, from %s on", duration.Seconds(to-from), duration.Seconds(from))
-	return &Outage{to - from, words + ", " + faultOfOutage(by)}
+	words := fmt.Sprintf("jobs were late for %s, from %s on, ", duration.Seconds(longest.Lost), duration.Seconds(longest.From))
+	return &Outage{longest.Lost, words + faultOfOutage(faultNear(r, longest.From-outage.Grace, longest.To))}
+}
+
+// faultNear returns the fault that acted in a time and began closest to its start, or nil.
+func faultNear(r *facts.Run, from, to time.Duration) (near *facts.Fault) {
+	for _, f := range r.Faults {
+		if f.Start == nil || f.Name == history.Deadline || f.Start.T > to || r.TimeOf(f.Until(r))+r.History.Header.TTL < from {
+			continue
+		}
+		if near == nil || (f.Start.T-from).Abs() < (near.Start.T-from).Abs() {
+			near = f
+		}
+	}
+	return near
 }
 
 func faultOfOutage(f *facts.Fault) string {

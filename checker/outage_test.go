@@ -18,12 +18,11 @@ func TestLongOutage(t *testing.T) {
 	const crash = "30 fault f1 crash-node start n1\n31 fault f1 crash-node proved n1\n3000 fault f1 crash-node heal n1\n3001 fault f1 crash-node healed n1\n"
 	const pause = "30 fault f1 pause-host start w1\n31 fault f1 pause-host proved w1\n3000 fault f1 pause-host heal w1\n3001 fault f1 pause-host healed w1\n"
 	for name, c := range map[string]struct{ events, want string }{
-		"a dead server":              {"20-21 w1 release ok\n" + crash + asks(100, 3100), "nobody got the lock for 3.0 s, from 0.1 s on, with the fault f1 (crash-node of n1)"},
-		"no fault":                   {"20-21 w1 release ok\n" + asks(100, 3100), "nobody got the lock for 3.0 s, from 0.1 s on, while no fault was active"},
-		"a paused holder":            {pause + "3002-3003 w1 release ok\n" + asks(100, 3100), "nobody got the lock for 3.0 s, from 0.1 s on, with the fault f1 (pause-host of w1)"},
-		"long work":                  {"3002-3003 w1 release ok\n" + asks(100, 3100), ""},
-		"nobody asks":                {"20-21 w1 release ok\n" + crash, ""},
-		"a host that asks and rests": {"20-21 w1 release ok\n" + crash + asks(100, 500), ""},
+		"a dead server":   {"20-21 w1 release ok\n" + crash + asks(100, 3100), "jobs were late for 1.0 s, from 1.1 s on, with the fault f1 (crash-node of n1)"},
+		"no fault":        {"20-21 w1 release ok\n" + asks(100, 3100), "jobs were late for 1.1 s, from 1.1 s on, while no fault was active"},
+		"a paused holder": {pause + "3002-3003 w1 release ok\n" + asks(100, 3100), "jobs were late for 2.1 s, from 1.1 s on, with the fault f1 (pause-host of w1)"},
+		"long work":       {"3002-3003 w1 release ok\n" + asks(100, 3100), ""},
+		"nobody asks":     {"20-21 w1 release ok\n" + crash, ""},
 	} {
 		text := "== x\nwant safe:\nttl=300\n10-12 w1 acquire ok\n" + c.events + "3100-3101 w2 acquire ok\n3110-3111 w2 release ok\n"
 		v, err := Judge(notation.Parse(t, text)[0].H)

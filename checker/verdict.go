@@ -156,8 +156,7 @@ type Verdict struct {
 	// relied on it, between the first grant and the last.
 	SeveralHolders time.Duration `json:"several,omitempty"`
 	NoHolder       time.Duration `json:"nobody,omitempty"`
-	// Outage is the longest time in which nobody got the lock. It is set only if it lasted for more than two leases,
-	// and for more than a second.
+	// Outage is the longest time in which a new job would be late. It is set from half a lease or 0.7 s on.
 	Outage *Outage `json:"outage,omitempty"`
 	// Disturbed says how the machine disturbed the run; empty if it did not. A disturbed run
 	// does not count in any rate, whatever its outcome.

@@ -23,7 +23,7 @@ func TestHammerOnLoopback(t *testing.T) {
 	t.Log(said)
 	for _, want := range []string{
 		"Remote servers", "one Redis Redlock (5)", "the holder is paused broke 2 of 2 broke 2 of 2", "its write arrives late broke 2 of 2 broke 2 of 2",
-		"the holder dies back in", "disk lost holder has all servers broke 2 of 2", "holder has a bare majority n/a", "clock jumps holder has all servers broke 2 of 2",
+		"the holder dies held", "disk lost holder has all servers broke 2 of 2", "holder has a bare majority n/a", "clock jumps holder has all servers broke 2 of 2",
 		"a server dies down", "a server hangs down down", "These servers cannot run Sentinel",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(said), " "), want) {

@@ -1,153 +1,103 @@
-// Package outage measures what a fault does to the work of each worker. hammer and versus share this measure. It reads
-// only what the workers asked, and what they were told.
 package outage
 
 import (
-	"cmp"
 	"slices"
-	"sort"
 	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
-	"lockchaos/internal/history/tolerance"
 )
 
-// Period is a time of a run.
-type Period struct{ From, To time.Duration }
+// Grace is how long a job may take beyond its work.
+const Grace = time.Second
 
-// Length returns the time from the start to the end.
-func (p Period) Length() time.Duration { return p.To - p.From }
-
-// Longer compares two periods by their lengths.
-func Longer(a, b Period) int { return cmp.Compare(a.Length(), b.Length()) }
-
-// Job is the work of one holder, from its grant until its last write took effect.
-type Job struct {
+// job lasts from its first try until its work was accepted and its release has returned.
+type job struct {
 	Period
-	Grant *facts.Grant
+	worker string
+	// rested is when the worker ended its previous job.
+	rested time.Duration
+	// troubles are the times in which the worker cannot have waited for a rival, and work is its own hold.
+	troubles, work facts.Periods
+	// late are the times in which its clock ran, after the grace.
+	late facts.Periods
 }
 
-// Meter measures one run. Before it measures, a caller may shorten Jobs, set Paced, and raise Least.
-type Meter struct {
-	// Jobs are in the order of their grants.
-	Jobs []Job
-	// Paced has the time for which chaos has held back an acquire, by its operation.
-	Paced map[int64]time.Duration
-	// Least is the shortest standstill that is an outage.
-	Least time.Duration
-
-	r        *facts.Run
-	acquires map[string][]*facts.Op // by worker
-	refused  []Period               // the holds whose work a guard has refused
+func hasFailed(o *facts.Op) bool {
+	return (o.Result() == history.Failed || o.Result() == history.Unknown) && o.Ret != nil && o.Ret.Code != history.CodeNoAnswer
 }
 
-// MayOverrun reports whether some work can outlast the lease. A client keeps a margin.
-func MayOverrun(work, ttl time.Duration) bool { return work > ttl*9/10 }
+// hangs reports whether a try was too long for a wait behind rivals. A client that waits inside its acquire looks like
+// one that hangs, until a fair lock would have served it many times.
+func (m *Meter) hangs(o *facts.Op) bool {
+	const turns = 10
+	if m.r.ReturnTime(o)-o.Call.T <= Prompt {
+		return false
+	}
+	served := slices.CompactFunc(slices.Clone(m.HoldsIn(Period{From: o.Call.T, To: m.r.ReturnTime(o)})), func(a, b Hold) bool { return a.Grant.Host == b.Grant.Host })
+	return hasFailed(o) || m.refusesAtOnce || len(served) > turns*len(m.r.Hosts)
+}
 
-// New finds the jobs of a run. mayOverrun is set if the user's work can outlast the lease. A holder that then gives up
-// its write has still had its turn.
-func New(r *facts.Run, l *facts.Lock, mayOverrun bool) *Meter {
-	m := &Meter{r: r, Least: tolerance.LeastOutage(r.History.Header.TTL), Paced: map[int64]time.Duration{}, acquires: map[string][]*facts.Op{}}
-	for _, o := range l.Acquires {
-		m.acquires[o.Call.Host] = append(m.acquires[o.Call.Host], o)
-	}
-	last := map[*facts.Grant]*facts.Entry{}
-	for _, e := range r.Ledger {
-		last[e.Grant] = e
-	}
-	for _, g := range l.Grants {
-		if end, isDone := m.endOfJob(g, last[g], mayOverrun); isDone {
-			m.Jobs = append(m.Jobs, Job{Period{g.Got(), end}, g})
-		} else if e := last[g]; e != nil && e.Event.Result == history.Refused {
-			m.refused = append(m.refused, Period{g.Got(), m.TimeOfEffect(e)})
+// jobsOf takes the tries of one worker.
+func (m *Meter) jobsOf(worker string, tries []*facts.Op) (all []job) {
+	x := job{Period: Period{From: tries[0].Call.T}, worker: worker}
+	for i, o := range tries {
+		x.To = m.r.ReturnTime(o)
+		next := x.To
+		if i+1 < len(tries) {
+			next = tries[i+1].Call.T
+		}
+		switch isCalm := len(m.struck) == 0 || x.To < m.struck[0]; {
+		case isCalm && i == 0: // the client connects
+			x.From = x.To
+		case isCalm:
+		case m.hangs(o):
+			x.troubles = append(x.troubles, Period{From: o.Call.T, To: x.To})
+		case i > 0 && hasFailed(o) && hasFailed(tries[i-1]): // a single error may be a split vote
+			x.troubles = append(x.troubles, Period{From: tries[i-1].Call.T, To: next})
+		}
+		g := m.r.ByGrant[o.ID]
+		if g != nil && len(g.Releases) > 0 {
+			x.To = m.r.ReturnTime(g.Releases[len(g.Releases)-1])
+			x.troubles = append(x.troubles, Period{From: g.Releases[0].Call.T, To: x.To})
+		}
+		held, isDone := m.done[g]
+		if g != nil && !isDone {
+			x.troubles = append(x.troubles, Period{From: g.Got(), To: next})
+		}
+		if isDone || i+1 == len(tries) {
+			x.work = held
+			all = append(all, x)
+			x = job{Period: Period{From: next}, worker: worker, rested: x.To}
 		}
 	}
-	return m
+	return all
 }
 
-// endOfJob takes the last entry of a grant in the ledger, or nil. A holder that finds nothing to write is done, too.
-func (m *Meter) endOfJob(g *facts.Grant, last *facts.Entry, mayOverrun bool) (end time.Duration, isDone bool) {
-	switch {
-	case last == nil || last.Event.Result != history.OK:
-		return 0, false
-	case last.Event.Do == history.Write:
-		return m.TimeOfEffect(last), true
-	case len(g.Releases) == 0:
-		return 0, false
+// lateTimes returns when the clock of a job ran, after the grace.
+func (m *Meter) lateTimes(x job) (late facts.Periods) {
+	if x.Length() <= Grace {
+		return nil
 	}
-	released, ttl := g.Releases[0].Call.T, m.r.History.Header.TTL
-	if g.LossEvent(0) == nil || g.LossEvent(0).Seq > g.Releases[0].Call.Seq {
-		return released, true
+	behind := x.Period // a new job does not sleep, so a handover counts only after a rival's work
+	if rivals := m.working.Since(x.From); len(rivals) > 0 {
+		behind.From = min(max(x.From, rivals[0].From), x.To)
 	}
-	return min(released, g.Got()+ttl), mayOverrun && released-g.Got() > ttl/2
-}
-
-// TimeOfEffect returns when an operation reached the resource. A delayed write takes effect just before its reply.
-func (m *Meter) TimeOfEffect(e *facts.Entry) time.Duration {
-	at := m.r.TimeOf(e.After)
-	if e.Op.Ret != nil {
-		return max(at, min(e.Op.Ret.T, m.r.TimeOf(e.Before)))
-	}
-	return at
-}
-
-// Asked returns when a call would have begun if chaos had not held it back.
-func (m *Meter) Asked(o *facts.Op) time.Duration { return o.Call.T + m.Paced[o.ID] }
-
-// JobsIn returns the jobs that began in a period.
-func (m *Meter) JobsIn(p Period) []Job {
-	after := func(t time.Duration) int {
-		return sort.Search(len(m.Jobs), func(i int) bool { return m.Jobs[i].From > t })
-	}
-	return m.Jobs[after(p.From):max(after(p.From), after(p.To))]
-}
-
-// acquiresSince returns the acquires of a worker that had not returned at a time.
-func (m *Meter) acquiresSince(worker string, t time.Duration) []*facts.Op {
-	all := m.acquires[worker]
-	return all[sort.Search(len(all), func(i int) bool { return all[i].Ret == nil || all[i].Ret.T > t }):]
-}
-
-// Standstills returns the times of a period in which workers asked for the lock, and nobody worked. The last one ends
-// with the period, and may be empty.
-func (m *Meter) Standstills(in Period) (all []Period) {
-	free := in.From
-	var last *facts.Grant
-	for _, job := range m.Jobs {
-		if job.From >= in.To {
-			break
+	runs := facts.Merged(slices.Concat(facts.Periods{{From: x.From, To: behind.From}}, m.taken.Outside(behind), x.troubles))
+	left, stopped := Grace, x.From
+	for _, p := range m.absent[x.worker].Outside(x.work.Outside(runs...)...) {
+		if m.strikesIn(stopped, p.From) { // this job may have waited since an earlier fault, which a new one has not met
+			left = Grace
 		}
-		if job.From > free {
-			all = append(all, m.sinceAsked(Period{free, job.From}, last))
+		if left < p.Length() {
+			late = append(late, Period{From: p.From + left, To: p.To})
 		}
-		if job.To >= free {
-			free, last = job.To, job.Grant
-		}
+		left, stopped = max(0, left-p.Length()), p.To
 	}
-	return append(all, m.sinceAsked(Period{min(free, in.To), in.To}, last))
+	return late
 }
 
-// Prompt is the longest time of a call that neither hangs nor waits for the lock.
-const Prompt = 500 * time.Millisecond
-
-// sinceAsked leaves out the start of a gap, in which all workers rested. A prompt refusal before the last holder has
-// released the lock is no sign of an outage. last may be nil.
-func (m *Meter) sinceAsked(gap Period, last *facts.Grant) Period {
-	released := gap.From
-	if last != nil && last.Released() && last.Releases[0].Ret != nil && last.Releases[0].Ret.T < gap.From+Prompt {
-		released = last.Releases[0].Ret.T
-	}
-	isUnserved := func(o *facts.Op) bool {
-		isRightlyRefused := o.Result() == history.Refused && m.Asked(o) < released && o.Ret.T-m.Asked(o) < Prompt
-		return !isRightlyRefused
-	}
-	first := gap.To
-	for worker := range m.acquires {
-		tries := m.acquiresSince(worker, gap.From)
-		if i := slices.IndexFunc(tries, isUnserved); i >= 0 {
-			first = min(first, m.Asked(tries[i]))
-		}
-	}
-	return Period{max(gap.From, first), gap.To}
+func (m *Meter) strikesIn(from, to time.Duration) bool {
+	i, _ := slices.BinarySearch(m.struck, from)
+	return i < len(m.struck) && m.struck[i] <= to
 }

@@ -2,8 +2,6 @@ package outage
 
 import (
 	"fmt"
-	"math"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -55,80 +53,43 @@ func (s *story) meter(t *testing.T) *Meter {
 
 func healthy() *story { return new(story).jobs(0, 2000, 1, "w1", "w2") }
 
-func TestAStandstillBeginsWhenAWorkerAsks(t *testing.T) {
+const (
+	hang  = "2000 fault f1 pause-node start n1\n8000 fault f1 pause-node heal n1\n8000 fault f1 pause-node healed n1"
+	later = "12000 fault f2 pause-node start n1\n13000 fault f2 pause-node heal n1\n13000 fault f2 pause-node healed n1"
+)
+
+// Two workers meet a fault from 2 s to 8 s.
+func TestTheOutageIsTheMeanOfTheWorkers(t *testing.T) {
+	during := func() *story { return healthy().with(hang) }
 	for name, c := range map[string]struct {
-		story *story
-		want  Period
+		story  *story
+		lost   time.Duration
+		isDown bool
 	}{
-		"all rest":                   {healthy().jobs(5000, 5100, 1, "w1"), Period{0, ms}},
-		"errors after a rest":        {healthy().tries(3000, 5000, "w1", "failed").jobs(5000, 5100, 1, "w1"), Period{3000 * ms, 5001 * ms}},
-		"refusals of a free lock":    {healthy().tries(3000, 5000, "w2", "refused").jobs(5000, 5100, 1, "w1"), Period{3000 * ms, 5001 * ms}},
-		"one acquire hangs":          {healthy().jobs(2500, 5100, 2500, "w1"), Period{2500 * ms, 5000 * ms}},
-		"the work never resumes":     {healthy().tries(4000, 6000, "w1", "failed"), Period{4000 * ms, 5100 * ms}},
-		"a holder that never writes": {healthy().with("3000-3001 w1 acquire ok").jobs(4100, 5100, 1, "w2"), Period{3000 * ms, 4101 * ms}},
+		"nothing":                   {during().jobs(2000, 9000, 1, "w1", "w2"), 0, false},
+		"all rest":                  {during().jobs(8000, 9000, 1, "w1", "w2"), 0, false},
+		"errors until the repair":   {during().tries(2000, 8000, "w1", "failed").tries(2000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w1", "w2"), 5000 * ms, true},
+		"the work comes back":       {during().tries(2000, 5000, "w1", "refused").tries(2000, 5000, "w2", "refused").jobs(5000, 9000, 1, "w1", "w2"), 2000 * ms, false},
+		"one worker rests at first": {during().tries(2000, 8000, "w1", "failed").tries(6000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w1", "w2"), 5000 * ms, true},
+		"one worker gets errors":    {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w2"), 2500 * ms, true},
+		"one worker is overtaken":   {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "refused").jobs(8000, 9000, 1, "w2"), 0, false},
+		"an acquire hangs":          {during().jobs(2000, 9000, 1, "w1").with("2000-9000 w2 acquire failed"), 3000 * ms, true},
+		"a release hangs":           {during().jobs(2100, 9000, 1, "w1").with("1990-1991 w2 acquire ok", "2000-9000 w2 release ok"), 3000 * ms, true},
+		"a prompt client hangs":     {during().tries(100, 300, "w2", "refused").jobs(2000, 9000, 1, "w1").with("2000-9000 w2 acquire ok"), 3000 * ms, true},
 	} {
-		if got := slices.MaxFunc(c.story.meter(t).Standstills(Period{0, 5100 * ms}), Longer); got != c.want {
-			t.Errorf("%s: the longest standstill is %v, expected %v", name, got, c.want)
+		o := c.story.meter(t).Since(Period{From: 2000 * ms, To: facts.Forever})
+		if (o.Lost-c.lost).Abs() > 50*ms || o.IsDownAt(8000*ms) != c.isDown {
+			t.Errorf("%s: %s, down: %t; expected %s, %t", name, o.Lost, o.IsDownAt(8000*ms), c.lost, c.isDown)
 		}
 	}
 }
 
-func TestAPacedAcquireAsksLater(t *testing.T) {
-	m := healthy().jobs(2500, 5100, 2500, "w1").meter(t)
-	m.Paced[m.Jobs[len(m.Jobs)-1].Grant.Call().Op] = 2 * time.Second
-	if got := slices.MaxFunc(m.Standstills(Period{0, 5100 * ms}), Longer).Length(); got != 500*ms {
-		t.Errorf("the longest standstill lasts %v, expected 500ms", got)
-	}
-}
-
-func TestWhatALastingFaultDoesToTheWork(t *testing.T) {
-	during := func() *story {
-		return healthy().with("2000 fault f1 pause-node start n1", "8000 fault f1 pause-node healed n1")
-	}
-	for name, c := range map[string]struct {
-		story *story
-		want  string
-	}{
-		"nothing":                   {during().jobs(2000, 8000, 1, "w1", "w2"), "held"},
-		"no job":                    {during().tries(2000, 8000, "w1", "failed"), "total"},
-		"the work stops later":      {during().jobs(2000, 3000, 1, "w1", "w2").tries(3000, 8000, "w1", "failed"), "total"},
-		"the work comes back":       {during().tries(2000, 5000, "w1", "failed").jobs(5000, 8000, 1, "w1", "w2"), "held"},
-		"one worker gets errors":    {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "failed"), "1 down"},
-		"one worker is refused":     {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "refused"), "held"},
-		"one worker hangs":          {during().jobs(2000, 8000, 1, "w1").with("2000-9000 w2 acquire failed"), "1 down"},
-		"each acquire takes 540 ms": {during().jobs(2000, 8000, 540, "w1", "w2"), "9× slower"},
-	} {
-		x, got := c.story.meter(t).During(Period{2000 * ms, 8000 * ms}), "held"
-		switch {
-		case x.IsTotal:
-			got = "total"
-		case x.Slower > 0:
-			got = Slowdown(x.Slower)
-		case x.WorkersDown > 0:
-			got = fmt.Sprint(x.WorkersDown, " down")
-		}
-		if got != c.want {
-			t.Errorf("%s: %s, expected %s", name, got, c.want)
-		}
-	}
-}
-
-func TestChanceToStarve(t *testing.T) {
-	for _, c := range []struct {
-		workers, starved, jobs int
-		want                   float64
-	}{{2, 1, 1, 1}, {2, 1, 11, 1.0 / 1024}, {4, 2, 4, 6.0 / 16}, {5, 0, 100, 1}} {
-		if got := chanceToStarve(c.workers, c.starved, c.jobs); math.Abs(got-c.want) > 1e-12 {
-			t.Errorf("%+v: %g", c, got)
-		}
-	}
-}
-
-func TestSlowdownHasTwoDigits(t *testing.T) {
-	for factor, want := range map[float64]string{3.4: "3× slower", 47.6: "48× slower", 1234: "1200× slower"} {
-		if got := Slowdown(factor); got != want {
-			t.Errorf("%g: %s, expected %s", factor, got, want)
-		}
+func TestACallThatHangsBelongsToItsOwnFault(t *testing.T) {
+	m := healthy().with(hang, later, "1990-1991 w2 acquire ok", "2000-21000 w2 release ok").
+		jobs(2100, 12000, 1, "w1").tries(12000, 15000, "w1", "refused").jobs(15000, 22000, 1, "w1").meter(t)
+	first, second := m.Since(Period{From: 2000 * ms, To: 12000 * ms}), m.Since(Period{From: 12000 * ms, To: facts.Forever})
+	if (first.Lost-9000*ms).Abs() > 50*ms || (second.Lost-2000*ms).Abs() > 50*ms || second.IsDownAt(12500*ms) {
+		t.Errorf("the first fault costs %s, and the second %s", first.Lost, second.Lost)
 	}
 }
 
@@ -138,25 +99,5 @@ func TestASilentServerIsWatchedBeyondTheTimeout(t *testing.T) {
 	silent, silentAtMost := times.Watch(true)
 	if silent != dead+times.Timeout || deadAtMost <= times.TTL || silentAtMost <= deadAtMost+times.Timeout {
 		t.Errorf("a dead server: %v to %v; a silent one: %v to %v", dead, deadAtMost, silent, silentAtMost)
-	}
-}
-
-// rarely has a job each two seconds.
-func (s *story) rarely(from, to, wait int) *story {
-	for at := from; at < to; at += 2000 {
-		s.jobs(at, at+wait+60, wait, "w1")
-	}
-	return s
-}
-
-func TestTheCostOfAFaultForWorkersThatMostlyRest(t *testing.T) {
-	fault, window := Period{10000 * ms, 20000 * ms}, Period{10000 * ms, 30000 * ms}
-	for wait, want := range map[int]struct{ without, slow time.Duration }{1: {}, 200: {}, 400: {0, 10 * time.Second}, 800: {4 * time.Second, 6 * time.Second}} {
-		s := new(story).rarely(0, 10000, 1).with("10000 fault f1 pause-node start n1", "20000 fault f1 pause-node healed n1")
-		m := s.rarely(10100, 20000, wait).rarely(20100, 30000, 1).meter(t)
-		without, goesOn := m.Without(window, window)
-		if slow := m.Slow(window, fault, fault.Length()); without != want.without || slow != want.slow || goesOn {
-			t.Errorf("a wait of %d ms: %s without work, %s slow, expected %v", wait, without, slow, want)
-		}
 	}
 }

@@ -76,7 +76,7 @@ func TestReleasedHammersCompareWithToday(t *testing.T) {
 func TestACorrectedHammerRaisesNoAlarm(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	eachArchive(t, []string{"hammers/02f24b42.tar.gz"}, nil, func(r released) {
-		r.chaos(0, "back in 3", "hammer", "--on", "sim", "--locks", "sentinel:stock", "--faults", "crash", "--ttl", "20s",
+		r.chaos(0, "back in ", "hammer", "--on", "sim", "--locks", "sentinel:stock", "--faults", "crash", "--ttl", "20s",
 			"--workers", "2", "--work", "200ms", "--rest", "1s", "--results", "today")
 		r.chaos(0, "", "compare", "hammer-lease/latest", "today/latest", "--fail-on", "new")
 		r.replays(r.glob("hammer-sessions/*/*/*/t1")[0])

@@ -105,7 +105,7 @@ func TestVersusSeesWorkThatCrawls(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	c := command(t, "versus", "--on", "sim", "--seeds", "1", "--locks", "redsync-single,redlock", "--ttl", "8s", "--results", root)
-	c.expect(t, results.ExitExpected, "× slower")
+	c.expect(t, results.ExitExpected, "till fixed")
 	dir, err := results.Latest(root)
 	if err != nil {
 		t.Fatal(err)

@@ -20,7 +20,7 @@ import (
 func TestVersusCallsAgree(t *testing.T) {
 	testtier.In(t, testtier.Versus)
 	quietCalls, disturbedCalls := testtier.Versus.Count(t, "QUIET", 5), testtier.Versus.Count(t, "BURSTS", 5)
-	const outage = "How long does nobody get it?"
+	const outage = "How long is the outage?"
 	simulated, quiet := versusCells(t, "sim"), map[shownCell]bool{}
 	for call := range quietCalls + disturbedCalls {
 		ctx, stop := context.WithCancel(t.Context())

@@ -113,7 +113,7 @@ func (r Row) frequency() string {
 const unproven = "NOT PROVEN: these runs do not show what the guide says. Do not rely on its advice."
 
 // whichLock has the rule by which hammer chooses.
-const whichLock = "If you use a lock, take the fewest machines whose minutes without work a year fit your budget: chaos hammer counts them. A paused holder breaks Sentinel and Redlock too."
+const whichLock = "If you use a lock, take the fewest machines whose minutes of outage a year fit your budget: chaos hammer counts them. A paused holder breaks Sentinel and Redlock too."
 
 // Text writes the code with its limits, and about ten lines around it.
 func (a *Answer) Text(w io.Writer) error {

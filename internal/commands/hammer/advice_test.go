@@ -72,7 +72,7 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 			}
 		}
 		was, now := idleShare(plain), idleShare(advised)
-		t.Logf("%s: %d incidents and %.1f %% without work, against %d and %.1f %%", x.advised, after.Rows[0].TwoHolders, 100*now, before.Rows[0].TwoHolders, 100*was)
+		t.Logf("%s: %d incidents and %.1f %% of outage, against %d and %.1f %%", x.advised, after.Rows[0].TwoHolders, 100*now, before.Rows[0].TwoHolders, 100*was)
 		if now > was*1.1 && x.price == "" {
 			t.Errorf("%s has longer outages, and names no price", x.advised)
 		}
@@ -89,7 +89,7 @@ func TestTheRecipeSurvivesRandomFaultsInACrowd(t *testing.T) {
 		real, _, _ := onServers(t, o)
 		for _, c := range []*Call{simulation, real} {
 			share := idleShare(c)
-			t.Logf("%d workers, %s: %.1f %% without work", workers, c.result.World, 100*share)
+			t.Logf("%d workers, %s: %.1f %% of outage", workers, c.result.World, 100*share)
 			if c.Describe().ExitCode != results.ExitExpected || len(c.result.Locks()[0].Mistakes()) > 0 || share > 0.3 {
 				t.Error(said(t, c))
 			}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/outage"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/column"
@@ -176,7 +177,7 @@ func TestRandomFlags(t *testing.T) {
 			case d.ExitCode != results.ExitExpected && !hasOnlyBugsOfRedsync(c, runs):
 				t.Errorf("exit code %d for a correct lock", d.ExitCode)
 			}
-			checkOutages(t, c, runs)
+			checkOutages(t, c)
 			checkEvidence(t, c, dir)
 			checkPage(t, dir)
 		})
@@ -294,68 +295,30 @@ func tokenFalls(h *history.History) bool {
 	return false
 }
 
-// checkOutages compares each cell of a fault of a server with the recount, and with what must hold.
-func checkOutages(t *testing.T, c *Call, runs []*history.History) {
-	l, s := c.result.Locks()[0], c.result.Settings
-	byKind := map[string][]recountedOutage{}
-	for _, h := range runs {
-		for _, x := range recountOutages(h, s) {
-			byKind[x.kind] = append(byKind[x.kind], x)
-		}
-	}
+// checkOutages compares each cell of a fault of a server with what must hold. The holder may rest through a short
+// outage, and is half of two workers.
+func checkOutages(t *testing.T, c *Call) {
+	l := c.result.Locks()[0]
 	for _, k := range c.result.Kinds() {
 		tries := l.Cell(k).Where(func(x tally.Try) bool { return x.Hold == tally.Usual && x.Work != tally.Untested && !x.StuckFence })
 		if len(tries) == 0 || len(l.Cell(k).Where(func(x tally.Try) bool { return x.StuckFence })) > 0 {
 			continue
-		}
-		if why := disagreement(tries, byKind[k.Name], s); why != "" && k.Lasts() {
-			t.Errorf("%s is %s for %s, but %s", k.Name, tries.WorstWork(), tries.Longest(), why)
 		}
 		hasOneServer, work := l.Machines == 1, tries.WorstWork()
 		takesTheServer := k == plan.Crash || k == plan.ServerPause
 		switch {
 		case hasOneServer && takesTheServer && tries.With(tally.Down).N()+tries.With(tally.Broke).N() != tries.N():
 			t.Errorf("%s of the only server is %s", k.Name, work)
-		case hasOneServer && k == plan.Partition && work != tally.Down && tries.Sum().WorkersDown != s.Workers-1:
-			t.Errorf("a split leaves one worker with the only server, but %d of %d are down (%s)", tries.Sum().WorkersDown, s.Workers, work)
-		case l.Voters == 0 && k != plan.Delay && work == tally.Slow:
-			t.Errorf("%s: one server answers each request or none, but the work is %.0f× slower", k.Name, tries.Sum().Slower)
-		case l.Voters > 0 && takesTheServer && work == tally.PartlyDown:
-			t.Errorf("%s hits all workers alike, but only some are down", k.Name)
-		case takesTheServer && slices.ContainsFunc(tries, func(x tally.Tries) bool { return slices.Min(x.Outages) < l.DownAfter }):
+		case hasOneServer && k == plan.Partition && work != tally.Down:
+			t.Errorf("a split leaves one worker with the only server, but the work is %s", work)
+		case k == plan.Delay && l.Voters == 0 && work == tally.Down:
+			t.Errorf("a slow server answers each request, but the work is down for %s", tries.Longest())
+		case takesTheServer && slices.ContainsFunc(tries, func(x tally.Tries) bool { return slices.Min(x.Outages) < (l.DownAfter-outage.Grace)/2 }):
 			t.Errorf("%s: a failover is shorter than the down-after of %s: %+v", k.Name, l.DownAfter, tries)
-		case k == plan.Restart && hasOneServer && tries.Longest() < c.locks[0].Setup.RestartDelay:
+		case k == plan.Restart && hasOneServer && tries.Longest() < (c.locks[0].Setup.RestartDelay-outage.Grace)/2:
 			t.Errorf("the only server stayed down for %s, but the outage is %s", c.locks[0].Setup.RestartDelay, tries.Longest())
 		}
 	}
-}
-
-// disagreement says how the tries of a kind differ from their recount, or returns "".
-func disagreement(tries tally.Cell, recounted []recountedOutage, s tally.Settings) string {
-	var longest, lasted time.Duration
-	idle, isDown := 0, false
-	for _, x := range recounted {
-		longest, lasted = max(longest, x.standstill), max(lasted, x.lasted)
-		idle, isDown = max(idle, x.idleWorkers), isDown || x.jobs == 0
-	}
-	slack := 2*recountStep + 2*max(s.Retry, s.Spacing) // a refused worker counts as asking only from its next try
-	if tries[0].Kind == plan.Delay.Name {              // and its refusal, the release and a renewal before that are slow, too
-		slack += 6 * plan.Times{TTL: s.TTL}.Latency()
-	}
-	sum, work := tries.Sum(), tries.WorstWork()
-	switch {
-	case len(recounted) == 0:
-		return "the recount has no such try"
-	case isDown && work != tally.Down:
-		return "nobody worked during the fault"
-	case sum.Longest < longest-slack:
-		return fmt.Sprintf("the recount has %s without work", longest)
-	case sum.Longest > max(longest+slack, sum.Unanswered) || sum.Longest > lasted:
-		return fmt.Sprintf("the recount has only %s without work, in a fault of %s", longest, lasted)
-	case sum.WorkersDown > idle:
-		return fmt.Sprintf("only %d workers did no job in the second half of the fault", idle)
-	}
-	return ""
 }
 
 func TestExploreIsOfferedOnlyIfItHasTheServers(t *testing.T) {

@@ -65,7 +65,7 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 	c, _ := simulated(t, o, nil)
 	y := c.result.Year
 	for budget, says := range map[time.Duration][]string{
-		y.Budget:         {"Take one Redis: its minutes without work, 31 a year, fit a budget of 53 (99.99 %).", "If a dead server takes over 26 min to replace, take Sentinel."},
+		y.Budget:         {"Take one Redis: its minutes of outage, 31 a year, fit a budget of 53 (99.99 %).", "If a dead server takes over 26 min to replace, take Sentinel."},
 		10 * time.Minute: {"Take Sentinel:", "If a dead server takes under 4.5 min to replace, take one Redis."},
 		time.Minute:      {"Take Redlock (5) with our recipe:", "docs/redsync.md"},
 		time.Millisecond: {"No measured lock keeps", "(99.999999997 %)"},

@@ -87,7 +87,7 @@ func (l bruteLock) faults(a year.Assumption, machine int, at float64, workers in
 	return all, end
 }
 
-func (s bruteSetting) scenario(l bruteLock, a year.Assumption, try int) (sc *scenario.Scenario, from float64, err error) {
+func (s bruteSetting) scenario(l bruteLock, a year.Assumption, try int) (*scenario.Scenario, error) {
 	rng := rand.New(rand.NewPCG(uint64(try), uint64(len(a.Fault))))
 	times := func(draw func() float64) string {
 		var all []string
@@ -96,7 +96,7 @@ func (s bruteSetting) scenario(l bruteLock, a year.Assumption, try int) (sc *sce
 		}
 		return strings.Join(all, ", ")
 	}
-	from = 2 + float64(s.workers+2)*s.work + s.rest*(1+rng.Float64())
+	from := 2 + float64(s.workers+2)*s.work + s.rest*(1+rng.Float64())
 	all, end := l.faults(a, 1+try%l.machines, from, s.workers)
 	end += s.ttl + 15 + s.work + 3*s.rest/float64(s.workers)
 	nodes := l.nodes
@@ -108,36 +108,49 @@ func (s bruteSetting) scenario(l bruteLock, a year.Assumption, try int) (sc *sce
   faults: [%s], expect: {none: {outcome: any}}, deadline: %.0fs}`,
 		l.keys, s.ttl, nodes, s.workers, end, s.work, times(func() float64 { return s.rest * rng.ExpFloat64() }),
 		times(func() float64 { return 0.07 + 0.06*rng.Float64() }), strings.Join(all, ", "), end+5)
-	sc, err = scenario.Parse([]byte(text), "brute.yaml")
-	return sc, from, err
+	return scenario.Parse([]byte(text), "brute.yaml")
 }
 
-// bruteCount returns the seconds in which a worker waited for over a second while nobody worked.
-func bruteCount(h *history.History, from float64, ignored string) (without float64, hasTwoHolders bool) {
-	inside, waiting, since := map[string]bool{}, map[string]bool{}, -1.0
+// bruteCount looks at each worker every 10 ms. The clock of its job runs unless somebody works, and the job is late after a
+// second. It returns the mean of the workers, in seconds.
+func (s bruteSetting) bruteCount(h *history.History, ignored string) (lost float64, hasTwoHolders bool) {
+	const step = 10 * time.Millisecond
+	inside, clocks, hasWritten := map[string]bool{}, map[string]time.Duration{}, map[string]bool{}
+	now := time.Duration(0)
 	for _, e := range h.Events {
+		for ; now < e.T; now += step {
+			for worker := range clocks {
+				if len(inside) > 1 || len(inside) == 1 && !inside[ignored] {
+					break
+				}
+				clocks[worker] += step
+				if clocks[worker] == time.Second+step {
+					lost += s.rest
+				}
+				if clocks[worker] > time.Second {
+					lost += step.Seconds()
+				}
+			}
+		}
 		switch {
 		case e.Kind == history.Call && e.Do == history.Acquire && e.Host != ignored:
-			waiting[e.Host] = true
+			clocks[e.Host] += 0
 		case e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK:
 			hasTwoHolders = hasTwoHolders || len(inside) > 0
 			inside[e.Host] = true
-			delete(waiting, e.Host)
+		case e.Kind == history.Return && e.Do == history.Write:
+			hasWritten[e.Host] = e.Result == history.OK
 		case e.Kind == history.Call && e.Do == history.Release:
 			delete(inside, e.Host)
-		}
-		now, isStalled := e.T.Seconds(), len(waiting) > 0 && len(inside) == 0
-		switch {
-		case isStalled && since < 0:
-			since = now
-		case !isStalled && since >= 0:
-			if now-since > 1.1 && now > from { // the recipe sleeps for up to a second
-				without += now - since
-			}
-			since = -1
+		case e.Kind == history.Return && e.Do == history.Release && hasWritten[e.Host]:
+			delete(clocks, e.Host)
+			delete(hasWritten, e.Host)
 		}
 	}
-	return without, hasTwoHolders
+	if ignored != "" {
+		return lost / float64(s.workers-1), hasTwoHolders
+	}
+	return lost / float64(s.workers), hasTwoHolders
 }
 
 func (s bruteSetting) check(t *testing.T) (fewestBroken float64) {
@@ -154,12 +167,12 @@ func (s bruteSetting) check(t *testing.T) (fewestBroken float64) {
 			}
 			without, broke := make([]float64, tries), make([]bool, tries)
 			err := eachNumber(t.Context(), runtime.GOMAXPROCS(0), tries, func(i int) error {
-				sc, from, err := s.scenario(l, a, i)
+				sc, err := s.scenario(l, a, i)
 				if err != nil {
 					return err
 				}
 				h, err := p.simulate(sc, int64(1000+i))
-				without[i], broke[i] = bruteCount(h, from, map[bool]string{true: "w1"}[a.Kind() == year.Split])
+				without[i], broke[i] = s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split])
 				return err
 			})
 			if err != nil {

@@ -104,48 +104,45 @@ func plainLock(t *testing.T, lock string, all []machine) func(context.Context) (
 	}
 }
 
-// stopwatch adds up the long times in which a worker waits, and none works.
+// stopwatch adds up the time for which the jobs of one worker were late.
 type stopwatch struct {
 	sync.Mutex
-	waiting, working int
-	since            time.Time
-	sum              time.Duration
+	began time.Time // of the open job
+	sum   time.Duration
 }
 
-func (w *stopwatch) add(waiting, working int) {
+const stockWork, stockRest = 50 * time.Millisecond, 2450 * time.Millisecond
+
+// lap ends the open job, and begins one at next, unless that is zero.
+func (w *stopwatch) lap(next time.Time) time.Duration {
 	w.Lock()
 	defer w.Unlock()
-	wasStalled := w.waiting > 0 && w.working == 0
-	w.waiting += waiting
-	w.working += working
-	switch isStalled := w.waiting > 0 && w.working == 0; {
-	case isStalled && !wasStalled:
-		w.since = time.Now()
-	case wasStalled && !isStalled && time.Since(w.since) > 700*time.Millisecond:
-		w.sum += time.Since(w.since)
+	if late := time.Since(w.began) - stockWork - time.Second; !w.began.IsZero() && late > 0 {
+		w.sum += late + stockRest
 	}
+	w.began = next
+	return w.sum
 }
 
 func onStockServers(t *testing.T, lock string, a year.Assumption) time.Duration {
 	all := stockMachines(t, lock)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	var w stopwatch
-	for range 5 {
-		try := plainLock(t, lock, all)
+	watches := make([]stopwatch, 5)
+	for i := range watches {
+		w, try := &watches[i], plainLock(t, lock, all)
 		go func() {
 			for ctx.Err() == nil {
-				time.Sleep(time.Duration(mathrand.ExpFloat64() * float64(2450*time.Millisecond)))
-				w.add(1, 0)
+				time.Sleep(time.Duration(mathrand.ExpFloat64() * float64(stockRest)))
+				w.lap(time.Now())
 				release, err := try(ctx)
 				for ; err != nil && ctx.Err() == nil; release, err = try(ctx) {
 					time.Sleep(100 * time.Millisecond)
 				}
 				if err == nil {
-					w.add(-1, 1)
-					time.Sleep(50 * time.Millisecond)
-					w.add(0, -1)
+					time.Sleep(stockWork)
 					release()
+					w.lap(time.Time{})
 				}
 			}
 		}()
@@ -170,10 +167,11 @@ func onStockServers(t *testing.T, lock string, a year.Assumption) time.Duration 
 		}
 	}
 	time.Sleep(20 * time.Second)
-	w.add(0, 1)
-	w.Lock()
-	defer w.Unlock()
-	return w.sum
+	var sum time.Duration
+	for i := range watches {
+		sum += watches[i].lap(time.Time{})
+	}
+	return sum / time.Duration(len(watches))
 }
 
 // A single real fault may or may not leave a lock behind, so it can differ from the mean by a lease.
@@ -193,7 +191,7 @@ func TestTheYearOnStockServers(t *testing.T) {
 			wg.Go(func() {
 				t.Run(names[i]+", "+cost.Fault, func(t *testing.T) {
 					got := onStockServers(t, names[i], y.AssumptionOf(cost)).Seconds()
-					t.Logf("%.1f s without work, in the year %.1f s", got, want)
+					t.Logf("%.1f s of outage, in the year %.1f s", got, want)
 					if math.Abs(got-want) > stockTTL.Seconds()+want/5 {
 						t.Fail()
 					}

@@ -135,7 +135,7 @@ type Rate struct {
 	File     string `json:",omitempty"`
 }
 
-// Outages has the times without work that one kind of fault caused with one lock. Name and Run are as in Rate.
+// Outages has the outages that one kind of fault caused with one lock. Name and Run are as in Rate.
 type Outages struct {
 	Name, Run string
 	Lengths   []time.Duration

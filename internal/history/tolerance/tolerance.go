@@ -83,5 +83,5 @@ func Of(r Run) Limits {
 	return t
 }
 
-// LeastOutage is the shortest time without work that an answer calls an outage.
+// LeastOutage is the shortest outage that an answer shows.
 func LeastOutage(ttl time.Duration) time.Duration { return min(ttl/2, 700*time.Millisecond) }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"lockchaos/checker/oracle"
-	"lockchaos/checker/outage"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	remedies "lockchaos/internal/engine/remedy"
@@ -124,12 +123,13 @@ func (t table) lockTries(l *tally.Lock) (all tally.Cell) {
 
 func (t table) priceOf(tries tally.Cell) string {
 	switch worst := tries.WorstWork(); worst {
-	case tally.Stuck, tally.Down, tally.Slow, tally.PartlyDown:
-		return fmt.Sprintf(", but the work %s after %s", t.whatTheWorkDid(tries), nouns(tries.WithWork(worst)))
+	case tally.Held, tally.Untested:
+		return ""
 	case tally.Back:
-		return ", but workers had no service for up to " + duration.Seconds(tries.WithWork(worst).Longest())
+		return ", but the outage lasted up to " + duration.Seconds(tries.WithWork(worst).Longest())
+	default:
+		return fmt.Sprintf(", but the work %s after %s", t.whatTheWorkDid(tries), nouns(tries.WithWork(worst)))
 	}
-	return ""
 }
 
 // guardNoun says exactly what a guard checks.
@@ -237,23 +237,20 @@ func (t table) onStuckFences() (all []string) {
 
 func (t table) whatTheWorkDid(tries tally.Cell) string {
 	switch worst := tries.WorstWork(); worst {
-	case tally.Slow:
-		return "was up to " + outage.Slowdown(tries.WithWork(worst).Sum().Slower)
 	case tally.Held:
 		return "had no outage"
 	case tally.Back:
 		return "was back within " + duration.Seconds(tries.WithWork(worst).Longest())
-	case tally.PartlyDown:
-		return fmt.Sprintf("was down for %d of %d workers", tries.WithWork(worst).Sum().WorkersDown, t.r.Settings.Workers)
 	default:
-		return "was " + t.outcomeCell(worst, tries.WithWork(worst)).Text
+		_, degree := tries.WithWork(worst).Sum().Degree(worst, t.r.Settings.Workers)
+		return cmp.Or(degree, "was "+t.outcomeCell(worst, tries.WithWork(worst)).Text)
 	}
 }
 
 // onSettings names the setting of a client that made it wait for a silent server.
 func (t table) onSettings() (all []string) {
 	for _, l := range t.locks {
-		waited := t.lockTries(l).WithWork(tally.Down, tally.Slow).Where(func(x tally.Try) bool { return tally.KindNamed(x.Kind).Silences })
+		waited := t.lockTries(l).Where(func(x tally.Try) bool { return x.Work.NeedsRepair() && tally.KindNamed(x.Kind).Silences })
 		if len(waited) > 0 && l.AgainstSilence != "" {
 			all = append(all, fmt.Sprintf("%s %s during %s: %s", l.Name, t.whatTheWorkDid(waited), nouns(waited), l.OnSilence()))
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/checker/outage"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
@@ -174,13 +175,13 @@ func (t table) onLostReleases() (all []string) {
 		var waited []tally.Tries
 		for _, k := range []*plan.Kind{plan.Crash, plan.ServerPause} {
 			x := l.Cell(k).WithWork(tally.Back).Sum()
-			isALease := (x.Longest - t.r.Settings.TTL).Abs() < time.Second+t.r.Settings.MostWork
+			isALease := (x.Longest - t.r.Settings.TTL).Abs() < outage.Grace+time.Second+t.r.Settings.MostWork
 			if l.DownAfter > 0 && isALease && x.Unanswered > 0 && x.Longest-x.Unanswered > tolerance.LeastOutage(t.r.Settings.TTL) {
 				waited = append(waited, x)
 			}
 		}
 		if waited != nil {
-			all = append(all, fmt.Sprintf("With %s, the failover took %s. The workers then waited until %s, for the lease of a holder whose release had not reached the new master.",
+			all = append(all, fmt.Sprintf("With %s, the failover took %s. The outage lasted %s, because the workers then waited for the lease of a holder whose release had not reached the new master.",
 				l.Name, duration.Seconds(waited[0].Unanswered), duration.Seconds(waited[0].Longest)))
 		}
 	}

@@ -151,7 +151,7 @@ func (w *witness) ofTry(tries tally.Tries) *tally.Exhibit {
 	case tries.StuckFence:
 		e.Story = joined(e.Story, "The new tokens were then too low, so the fence refused every worker.")
 	case tries.Work == tally.Down:
-		e.Story = joined(e.Story, "The work was down for "+duration.Seconds(tries.Longest)+", until we repaired the fault.")
+		e.Story = joined(e.Story, "The work was down for "+duration.Seconds(tries.Longest)+", and did not recover by itself.")
 	case tries.Work != tally.Untested:
 		e.Story = joined(e.Story, "The work "+w.whatTheWorkDid(try)+".")
 	}

@@ -2,6 +2,7 @@ package answer
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -25,24 +26,23 @@ func (t table) meanings() (all []string) {
 	if len(t.r.Kinds()) > 0 {
 		all = append(all, `A try is one injection of a fault. A cell shows the worst of its tries with all guards, and "5 of 6" counts them.`)
 	}
-	down, stuck := "down: nobody could work until we repaired the fault.", "stuck: nobody could work, even after we repaired the fault."
-	if t.r.Staging != nil {
-		down, stuck = "down: your server took no writes at the end.", "stuck: your server took writes, but the workers did not resume."
+	words := map[tally.Outcome]string{
+		tally.Broke: "broke: two workers had the lock.",
+		tally.Held:  "held: only one worker had the lock, and the work went on.",
+		tally.Back:  "back in: for that time, a new job would have been over a second late, as the mean of the workers.",
+		tally.Down:  "down: a worker was still late when we repaired the fault.",
+		tally.Stuck: "stuck: nobody could work, even after we repaired the fault.",
 	}
-	for _, m := range []struct {
-		outcome tally.Outcome
-		words   string
-	}{
-		{tally.Broke, "broke: two workers had the lock."},
-		{tally.Held, "held: only one worker had the lock, and the work went on."},
-		{tally.Back, "back in: the work stopped, and each worker had service again within that time."},
-		{tally.PartlyDown, "N of M down: that many workers had no service until we repaired the fault."},
-		{tally.Slow, "N× slower: each job took that much longer until we repaired the fault."},
-		{tally.Down, down},
-		{tally.Stuck, stuck},
-	} {
-		if t.shows(m.outcome) {
-			all = append(all, m.words)
+	if t.r.CountsStandstills() {
+		maps.Copy(words, tally.ReleasedLegend)
+	}
+	if t.r.Staging != nil {
+		words[tally.Back] = "back in: the work stopped, and each worker had service again within that time."
+		words[tally.Down], words[tally.Stuck] = "down: your server took no writes at the end.", "stuck: your server took writes, but the workers did not resume."
+	}
+	for _, o := range tally.WorstFirst {
+		if words[o] != "" && t.shows(o) {
+			all = append(all, words[o])
 		}
 	}
 	if kinds := t.r.Kinds(); slices.Contains(kinds, plan.MinorityRestart) || slices.Contains(kinds, plan.MinorityClock) {

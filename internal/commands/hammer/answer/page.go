@@ -88,7 +88,7 @@ func (t table) title() string {
 	case y != nil && y.Take != "":
 		return "Take " + y.Take + ", and " + cmp.Or(guard, "guard the data")
 	case y != nil && len(y.Candidates()) > 0:
-		return "No measured lock fits a budget of " + rough(y.Budget.Minutes()) + " minutes without work a year"
+		return "No measured lock fits a budget of " + rough(y.Budget.Minutes()) + " minutes " + t.lostAs() + " a year"
 	case broken == nil && t.r.Staging != nil:
 		return "No two workers had the lock at once on your Redis"
 	case broken == nil && !t.hasFaults():
@@ -156,7 +156,7 @@ func (c candidate) rank() []int64 {
 	return []int64{points[c.isFailure], points[c.Lost > 0], points[isPause], points[c.isTaken], c.Lost}
 }
 
-// yearChart has a bar for the minutes without work of each lock, and a line for the budget.
+// yearChart has a bar for the minutes of outage of each lock, and a line for the budget.
 func (t table) yearChart() []document.Block {
 	y := t.r.Year
 	if !hasCosts(y) {
@@ -167,8 +167,8 @@ func (t table) yearChart() []document.Block {
 		most = min(max(most, 1.02*col.Without.Mean), 3*y.Budget.Minutes()) // a longer bar would make the others too small
 	}
 	percent := func(minutes float64) float64 { return 100 * min(1, minutes/max(most, 1e-9)) }
-	chart := fmt.Sprintf(`<div class="year" style="--budget:%.1f%%"><div><small>minutes without work</small><span class="budget"><b>budget: %s min</b></span></div>`,
-		percent(y.Budget.Minutes()), rough(y.Budget.Minutes()))
+	chart := fmt.Sprintf(`<div class="year" style="--budget:%.1f%%"><div><small>minutes %s</small><span class="budget"><b>budget: %s min</b></span></div>`,
+		percent(y.Budget.Minutes()), t.lostAs(), rough(y.Budget.Minutes()))
 	for _, col := range y.Columns {
 		tone, minutes, verdict := t.yearVerdict(col)
 		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track"><i style="width:%.1f%%"></i></span><span><b>%s</b> <small>%s</small></span></div>`,

@@ -42,8 +42,8 @@ func faultBand(b tally.Band) drawing.Span {
 	return drawing.Span{Name: tally.KindNamed(b.Kind).Noun, Colour: grey, From: b.From.Seconds(), To: b.To.Seconds()}
 }
 
-func standstillBand(s tally.Standstill) drawing.Span {
-	name := "no work"
+func downtimeBand(s tally.Downtime) drawing.Span {
+	name := "outage"
 	if s.Outcome == tally.Stuck {
 		name = "stuck"
 	}
@@ -70,8 +70,8 @@ func course(r *tally.Result, row *tally.Row) drawing.Course {
 	for _, b := range p.Bands {
 		k.Bands = append(k.Bands, faultBand(b))
 	}
-	for _, s := range p.Standstills {
-		k.Bands = append(k.Bands, standstillBand(s))
+	for _, s := range p.Downtimes {
+		k.Bands = append(k.Bands, downtimeBand(s))
 	}
 	return k
 }
@@ -125,8 +125,8 @@ func timeline(r *tally.Result, x *tally.Exhibit) document.Figure {
 			k.Bands = append(k.Bands, faultBand(b))
 		}
 	}
-	if s := x.Standstill; s.To > s.From && s.Outcome != tally.Held && s.Outcome != tally.Slow {
-		k.Bands = append(k.Bands, standstillBand(s))
+	if s := x.Downtime; s.To > s.From && s.Outcome != tally.Held {
+		k.Bands = append(k.Bands, downtimeBand(s))
 	}
 	k.Bands = append(k.Bands, overlaps(t)...)
 	key := "A bar is a hold of the lock."

@@ -7,7 +7,6 @@ import (
 	"strconv"
 
 	"lockchaos/checker/oracle"
-	"lockchaos/checker/outage"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/report/document"
@@ -202,15 +201,15 @@ func (t table) notAtLease() string { return "not at " + duration.Exact(t.r.Setti
 
 // outcomeCell takes the tries with that outcome.
 func (t table) outcomeCell(o tally.Outcome, tries tally.Cell) cell {
-	switch sum := tries.Sum(); o {
+	sum := tries.Sum()
+	if degree, _ := sum.Degree(o, t.r.Settings.Workers); degree != "" {
+		return cell{Text: degree, Tone: costly}
+	}
+	switch o {
 	case tally.Held:
 		return cell{Text: string(o), Tone: good}
 	case tally.Back:
 		return cell{Text: "back in " + duration.Seconds(sum.Longest)}
-	case tally.PartlyDown:
-		return cell{Text: fmt.Sprintf("%d of %d down", sum.WorkersDown, t.r.Settings.Workers), Tone: costly}
-	case tally.Slow:
-		return cell{Text: outage.Slowdown(sum.Slower), Tone: costly}
 	case tally.Down:
 		return cell{Text: string(o), Tone: costly}
 	case tally.Untested:
@@ -353,7 +352,7 @@ func verdictCell(answer string, writes int64) cell {
 	return cell{Text: noAnswer, Tone: unclear}
 }
 
-// outages has the longest time without work for each kind of fault, also if it broke the lock.
+// outages has the longest outage for each kind of fault, also if it broke the lock.
 func (t table) outages() []line {
 	if !t.r.HasTries() || t.r.IsRandom() {
 		return nil

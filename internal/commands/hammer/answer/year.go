@@ -90,13 +90,24 @@ func hasCosts(y *year.Year) bool {
 	return y != nil && slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.Unmeasured == "" })
 }
 
+// lostAs follows a unit of time that the budget limits.
+func (t table) lostAs() string {
+	if t.r.CountsStandstills() {
+		return "without work"
+	}
+	return "of outage"
+}
+
 // yearTable is the second part of the answer.
 func (t table) yearTable() []document.Block {
 	y := t.r.Year
 	if !hasCosts(y) {
 		return nil
 	}
-	labels := []string{"machines", "minutes without work", "minutes of slow work", "faults with two holders"}
+	labels := []string{"machines", "minutes " + t.lostAs(), "faults with two holders"}
+	if t.r.CountsStandstills() {
+		labels = slices.Insert(labels, 2, "minutes of slow work")
+	}
 	return one(yearGrid(y, "What does a year cost?", labels, func(row int, col year.Column) document.Cell {
 		switch {
 		case row == 0:
@@ -105,7 +116,7 @@ func (t table) yearTable() []document.Block {
 			return document.Cell{Text: amount(col.Without), Detail: "over budget", Tone: costly}
 		case row == 1:
 			return document.Cell{Text: amount(col.Without)}
-		case row == 2:
+		case row < len(labels)-1:
 			return document.Cell{Text: amount(col.Slow)}
 		case col.TwoHolders == nil:
 			return document.Cell{Text: notMeasured, Tone: unclear}
@@ -203,11 +214,11 @@ func (t table) choice() string {
 	}
 	if y.Take == "" {
 		best := slices.MinFunc(y.Candidates(), func(a, b year.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
-		return joined(guard, fmt.Sprintf("No measured lock keeps its minutes without work within a budget of %s a year. The nearest is %s, with %s.%s",
-			budgetOf(y), best.Name, amount(best.Without), among), nearest(y))
+		return joined(guard, fmt.Sprintf("No measured lock keeps its minutes %s within a budget of %s a year. The nearest is %s, with %s.%s",
+			t.lostAs(), budgetOf(y), best.Name, amount(best.Without), among), nearest(y))
 	}
-	return joined(guard, fmt.Sprintf("Take %s: its minutes without work, %s a year, fit a budget of %s.%s",
-		y.Take, amount(y.Find(y.Take).Without), budgetOf(y), among), recipeAdvice(y), nearest(y))
+	return joined(guard, fmt.Sprintf("Take %s: its minutes %s, %s a year, fit a budget of %s.%s",
+		y.Take, t.lostAs(), amount(y.Find(y.Take).Without), budgetOf(y), among), recipeAdvice(y), nearest(y))
 }
 
 func leftOut(y *year.Year) (names []string) {

@@ -41,16 +41,20 @@ func (t table) yearSum() []document.Block {
 			return document.Cell{Text: fmt.Sprint(col.Costs[i].Times, " × ", text(col.Costs[i]))}
 		})
 	}
+	lost := one(each("Seconds "+t.lostAs(), func(c year.Cost) string { return secondsSeen(c.Without) }))
+	meaning := "Outage: the time in which a new job would be over a second late, as the mean of the workers."
+	if t.r.CountsStandstills() {
+		lost = append(lost, each("Seconds of slow work", func(c year.Cost) string { return secondsSeen(c.Slow) }))
+		meaning = "Without work: workers ask for the lock, and for 0.7 s or more nobody works. Slow: each job takes at least three times as long."
+	}
 	return slices.Concat(
 		document.Paragraphs(document.Usual, "Each cell has the number of machines that can fail, and the mean cost of one such fault. Multiply both by the rate in its row. An upgrade includes all machines."),
-		one(each("Seconds without work", func(c year.Cost) string { return secondsSeen(c.Without) })),
-		one(each("Seconds of slow work", func(c year.Cost) string { return secondsSeen(c.Slow) })),
+		lost,
 		one(each("Chance of two holders", func(c year.Cost) string { return chance(c.TwoHolders) })),
 		document.Paragraphs(document.Usual, onOverlaps(y)),
 		one(document.List{Title: "Faults with two holders in a year, with their 95 % intervals:", Items: document.Items(intervals(y)...)}),
 		one(document.List{Title: "The assumptions, as for --assume:", Items: document.Items(sources...)}),
-		document.Paragraphs(document.Aside, onZones(y), onCells(y),
-			`Without work: workers ask for the lock, and for 0.7 s or more nobody works. Slow: each job takes at least three times as long. "Below" marks what never happened.`),
+		document.Paragraphs(document.Aside, onZones(y), onCells(y), meaning+` "Below" marks what never happened.`),
 	)
 }
 

@@ -14,14 +14,14 @@ import (
 type Tries struct {
 	Try
 	N int `json:"n"`
-	// Longest is the longest time in which nobody worked, or in which a worker had no service. Outages has that time for
-	// each of the first tries. Unanswered is the longest time in which the servers gave a worker no proper answer.
+	// Longest is the longest outage, and Outages has that of each of the first tries. Unanswered is the longest time
+	// in which the servers gave a worker no proper answer.
 	Longest    time.Duration   `json:"longest"`
 	Outages    []time.Duration `json:"outages"`
 	Unanswered time.Duration   `json:"unanswered,omitempty"`
-	// WorkersDown and Slower are the highest values of the tries. See outage.Lasting.
-	WorkersDown int     `json:"workers_down,omitempty"`
-	Slower      float64 `json:"slower,omitempty"`
+	// ShutOut is set if the work was down, and a worker did no job from the strike to the repair.
+	ShutOut bool `json:"shut_out,omitempty"`
+	releasedDegrees
 	// Run is the folder of the worst try, or of the first that broke. Detail is what the first fault has reported.
 	Run    string `json:"run"`
 	Detail string `json:"detail,omitempty"`
@@ -42,7 +42,7 @@ func (c *Counts) addTries(more Tries) (keep bool) {
 
 // isWorse compares the number that a cell shows first.
 func (t *Tries) isWorse(other Tries) bool {
-	return cmp.Or(cmp.Compare(t.Slower, other.Slower), t.WorkersDown-other.WorkersDown, cmp.Compare(t.Longest, other.Longest)) > 0
+	return cmp.Or(t.compare(other.releasedDegrees), cmp.Compare(t.Longest, other.Longest)) > 0
 }
 
 // WorstTries returns the entry that gives a cell its number. The cell must not be empty.
@@ -64,8 +64,8 @@ func (t *Tries) add(more Tries) {
 	t.Detail = cmp.Or(t.Detail, more.Detail)
 	t.Longest = max(t.Longest, more.Longest)
 	t.Unanswered = max(t.Unanswered, more.Unanswered)
-	t.WorkersDown = max(t.WorkersDown, more.WorkersDown)
-	t.Slower = max(t.Slower, more.Slower)
+	t.ShutOut = t.ShutOut || more.ShutOut
+	t.raise(more.releasedDegrees)
 	t.Outages = append(slices.Clip(t.Outages), more.Outages...)
 	t.Outages = t.Outages[:min(len(t.Outages), mostOutages)]
 }
@@ -102,11 +102,11 @@ func (c Cell) Longest() time.Duration { return c.Sum().Longest }
 
 // Worst returns the worst outcome. Without a try, it is Untested. So is a good outcome that lacks half of its evidence.
 func (c Cell) Worst() Outcome {
-	i := slices.IndexFunc(worstFirst, func(o Outcome) bool { return len(c.With(o)) > 0 })
-	if i < 0 || (worstFirst[i] == Back || worstFirst[i] == Held) && c.lacksEvidence() {
+	i := slices.IndexFunc(WorstFirst, func(o Outcome) bool { return len(c.With(o)) > 0 })
+	if i < 0 || (WorstFirst[i] == Back || WorstFirst[i] == Held) && c.lacksEvidence() {
 		return Untested
 	}
-	return worstFirst[i]
+	return WorstFirst[i]
 }
 
 // lacksEvidence reports whether the tries of a server's fault have not looked both for a second holder and at the work.
@@ -134,7 +134,7 @@ func (c Cell) Deciding(o Outcome) Cell {
 
 // WorstWork is like Worst for the work alone.
 func (c Cell) WorstWork() Outcome {
-	for _, o := range worstFirst {
+	for _, o := range WorstFirst {
 		if len(c.WithWork(o)) > 0 {
 			return o
 		}

@@ -1,12 +1,9 @@
 package tally
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/checker/outage"
 	"lockchaos/internal/history"
 )
 
@@ -25,13 +22,13 @@ func (c *analyser) countContention(n *Counts, absences []Absence) {
 	taken, troubled := c.takenTimes(), c.faultTimes(absences)
 	for _, o := range c.lock.Acquires {
 		switch {
-		case o.Ret == nil || troubled.meets(o.Call.T, o.Ret.T):
+		case o.Ret == nil || troubled.Meets(o.Call.T, o.Ret.T):
 		case o.Result() == history.OK:
 			n.Won++
 			if c.hasBareMajority(c.r.ByGrant[o.ID]) {
 				n.Bare++
 			}
-		case !taken.meets(o.Call.T, o.Ret.T):
+		case !taken.Meets(o.Call.T, o.Ret.T):
 			n.Wasted++
 		}
 	}
@@ -48,7 +45,7 @@ func (c *analyser) faultTimes(absences []Absence) periods {
 			all = append(all, period{From: f.start().T, To: c.cleanAfter(c.r.TimeOf(f.until(c.r)))})
 		}
 	}
-	return merged(all)
+	return facts.Merged(all)
 }
 
 // cleanAfter returns when the servers had no more keys from before the end of a fault. Without their record, it allows
@@ -75,10 +72,10 @@ func (c *analyser) hasBareMajority(g *facts.Grant) bool {
 	return c.r.Quorum() > 1 && g != nil && g.Servers() == c.r.Quorum()
 }
 
-type period = outage.Period
-
-// periods are in order, and apart.
-type periods []period
+type (
+	period  = facts.Period
+	periods = facts.Periods
+)
 
 // takenTimes returns when a worker may have had the lock: from the vote that gave it until its release has returned.
 func (c *analyser) takenTimes() periods {
@@ -96,34 +93,7 @@ func (c *analyser) takenTimes() periods {
 		}
 		all = append(all, p)
 	}
-	return merged(all)
-}
-
-func merged(all []period) (apart periods) {
-	slices.SortFunc(all, func(a, b period) int { return cmp.Compare(a.From, b.From) })
-	for _, p := range all {
-		if last := len(apart) - 1; last >= 0 && p.From <= apart[last].To {
-			apart[last].To = max(apart[last].To, p.To)
-		} else {
-			apart = append(apart, p)
-		}
-	}
-	return apart
-}
-
-func (all periods) meets(from, to time.Duration) bool {
-	i, _ := slices.BinarySearchFunc(all, from, func(p period, t time.Duration) int { return cmp.Compare(p.To, t) })
-	return i < len(all) && all[i].From <= to
-}
-
-// outside returns the time between from and to that no period covers.
-func (all periods) outside(from, to time.Duration) time.Duration {
-	rest := to - from
-	i, _ := slices.BinarySearchFunc(all, from, func(p period, t time.Duration) int { return cmp.Compare(p.To, t) })
-	for ; i < len(all) && all[i].From < to; i++ {
-		rest -= min(all[i].To, to) - max(all[i].From, from)
-	}
-	return rest
+	return facts.Merged(all)
 }
 
 // IsThrottled reports whether the workers tried about as often as the size of a history allows.

@@ -18,8 +18,6 @@ func (l *Lock) CostOf(k *plan.Kind, a year.Assumption) (cost year.Cost, isKnown 
 		return cost, false
 	case Down:
 		cost.Slope.Without = 1
-	case Slow:
-		cost.Slope.Slow = 1
 	}
 	if work != Held {
 		cost.AtHorizon.Without = longest.Seconds()
@@ -36,7 +34,6 @@ func (l *Lock) CostOf(k *plan.Kind, a year.Assumption) (cost year.Cost, isKnown 
 		cost.Without = min(cost.Without, a.Length.Seconds())
 	default:
 		cost.Without += beyond * cost.Slope.Without
-		cost.Slow = beyond * cost.Slope.Slow
 	}
 	return cost, true
 }

@@ -6,7 +6,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"lockchaos/checker"
@@ -80,7 +79,7 @@ type analyser struct {
 	stuckFences    []*history.Event
 	silent         map[int64]bool // the acquires that asked no server
 	ending         ending
-	isPrompt       func() bool // hasPromptClient, which reads all calls
+	paced          map[int64]time.Duration // for how long chaos has held back an acquire
 }
 
 func newAnalyser(run Run) (*analyser, error) {
@@ -105,7 +104,7 @@ func newAnalyser(run Run) (*analyser, error) {
 	for _, g := range c.lock.Grants {
 		c.lastGrant[g.Host] = g
 	}
-	c.meter, c.silent = outage.New(r, c.lock, run.mayOverrun), map[int64]bool{}
+	c.meter, c.silent, c.paced = outage.New(r, c.lock, run.mayOverrun), map[int64]bool{}, map[int64]time.Duration{}
 	for i, e := range run.History.Events {
 		switch e.Code {
 		case history.CodeStuckFence:
@@ -113,15 +112,11 @@ func newAnalyser(run Run) (*analyser, error) {
 		case history.CodeAskedNoServer:
 			c.silent[e.Op] = true
 		case history.CodePaced:
-			c.meter.Paced[e.Op] += time.Duration(e.Value)
+			c.paced[e.Op] += time.Duration(e.Value)
 		}
 	}
-	c.isPrompt = sync.OnceValue(c.hasPromptClient)
 	c.working = r.Working(c.lock)
 	c.holds = c.findHolds()
-	if !c.isRandom {
-		c.leaveOutStagedWork()
-	}
 	c.ending = c.findEnding()
 	c.away = c.absences()
 	return c, nil
@@ -243,8 +238,7 @@ func (c *analyser) countFindings(n *Counts) {
 	}
 }
 
-// measureTimes finds how long the workers worked. Without faults, it also finds the longest outage since all of them
-// were ready.
+// measureTimes finds how long the workers worked. Without faults, it also finds the longest outage.
 func (c *analyser) measureTimes(n *Counts) {
 	if len(c.lock.Grants) == 0 {
 		return
@@ -254,20 +248,8 @@ func (c *analyser) measureTimes(n *Counts) {
 		n.Worked = c.lock.Grants[len(c.lock.Grants)-1].Got() - c.lock.Grants[0].Got()
 	}
 	if len(c.faults) == 0 {
-		n.Outage.Length = slices.MaxFunc(c.meter.Standstills(period{From: c.ready(), To: c.workEnd()}), outage.Longer).Length()
+		n.Outage.Length = c.meter.Longest().Lost
 	}
-}
-
-// ready returns the time by which the first grant and the first reply to each worker had come.
-func (c *analyser) ready() time.Duration {
-	ready, answered := c.lock.Grants[0].Got(), map[string]bool{}
-	for _, o := range c.lock.Acquires {
-		if o.Ret != nil && !answered[o.Call.Host] {
-			answered[o.Call.Host] = true
-			ready = max(ready, o.Ret.T)
-		}
-	}
-	return ready
 }
 
 // workEnd returns the time of the last call of a worker.

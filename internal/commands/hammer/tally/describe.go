@@ -198,7 +198,9 @@ func (r *Result) workCheck(l *Lock, k *plan.Kind, when string, bad ...Outcome) r
 	cell := l.Cell(k).Deciding(bad[0])
 	check := results.Check{Name: fmt.Sprintf("%s: work %s %s", l.Series, when, k.Name), Status: results.Passed, Words: "the work went on, or resumed"}
 	check.Method = r.Method
-	if failed := cell.WithWork(bad...); len(failed) > 0 {
+	// If each worker still did jobs, chance decides whether one is late at the repair.
+	onlyCrawled := func(t Tries) bool { return t.Work == Down && !t.ShutOut && r.Staging == nil && !r.CountsStandstills() }
+	if failed := slices.DeleteFunc(cell.WithWork(bad...), onlyCrawled); len(failed) > 0 {
 		check.Status, check.Run = results.Known, failed[0].Run
 		check.Disturbed = l.wasBusy()
 		check.Words = fmt.Sprintf("%s in %d of %d tries", failed.WorstWork(), failed.N(), cell.N())

@@ -56,7 +56,7 @@ type ending struct {
 }
 
 func (c *analyser) findEnding() (x ending) {
-	if c.CutShort || len(c.meter.Jobs) == 0 || c.outlastsEachLease() { // a lock that never worked is not set up
+	if c.CutShort || len(c.meter.Holds) == 0 || c.outlastsEachLease() { // a lock that never worked is not set up
 		return x
 	}
 	if c.givenUp() == nil {
@@ -112,18 +112,18 @@ func (c *analyser) findStarvation() (x ending) {
 		if !isWaiting {
 			wait = period{From: o.Call.T, To: o.Call.T}
 		}
-		longest = max(longest, c.meter.Asked(o)-wait.To) // the pause between two tries
+		longest = max(longest, c.asked(o)-wait.To) // the pause between two tries
 		wait.To = cmp.Or(o.Ret, o.Call).T
 		waits[o.Call.Host] = wait
 		if o.Result() == history.OK {
-			longest = max(longest, taken.outside(wait.From, wait.To))
+			longest = max(longest, taken.Outside(wait).Length())
 			delete(waits, o.Call.Host)
 		}
 	}
 	var unlucky []string
 	for _, worker := range slices.SortedFunc(maps.Keys(waits), byNumber) {
 		wait := waits[worker]
-		free := taken.outside(wait.From, wait.To) - c.stalled(wait.From, wait.To)
+		free := taken.Outside(wait).Length() - c.stalled(wait.From, wait.To)
 		if free > certain*longest {
 			x.waiting = append(x.waiting, worker)
 		} else if free > suspicious*longest {
@@ -230,5 +230,5 @@ func (c *analyser) afterTry(last NumberedTry, success time.Duration) string {
 
 // outlastsEachLease reports whether holders have read, and each then found after its work that its lease had ended.
 func (c *analyser) outlastsEachLease() bool {
-	return c.mayOverrun && len(c.meter.Jobs) > 0 && len(c.lock.Resource.Writes) == 0
+	return c.mayOverrun && len(c.meter.Holds) > 0 && len(c.lock.Resource.Writes) == 0
 }

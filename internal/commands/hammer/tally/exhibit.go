@@ -23,9 +23,9 @@ type Exhibit struct {
 	// Faults says how each fault was made and proved. Bands has their times if they were random.
 	Faults []string
 	Bands  []Band
-	// Try has the numbers of a try without two holders, or is nil. Standstill is its longest time without work.
-	Try        *Tries
-	Standstill Standstill
+	// Try has the numbers of a try without two holders, or is nil. Downtime is when its jobs were late.
+	Try      *Tries
+	Downtime Downtime
 	// Calls and Property are those of oracle.Clash.
 	Calls    []oracle.HolderCall
 	Property string
@@ -133,10 +133,10 @@ func (r *Record) Try(like Try) (e *Exhibit) {
 		return r.stuckFence()
 	}
 	for f, end := range r.tries {
-		t, standstill := r.try(f, end)
-		fits := t.Try == like || r.method < 3 && t.Kind == like.Kind && t.Outcome == like.Outcome
+		t, late := r.try(f, end)
+		fits := t.Try == like || isReleasedAs(t.Try, like, r.method)
 		if fits && (e == nil || t.isWorse(*e.Try)) {
-			e = r.exhibitOf(f, t, standstill)
+			e = r.exhibitOf(f, t, late)
 		}
 	}
 	return e
@@ -154,13 +154,13 @@ func (r *Record) stuckFence() *Exhibit {
 	return e
 }
 
-func (r *Record) exhibitOf(f *fault, t Tries, standstill period) *Exhibit {
-	e := &Exhibit{Run: r.Dir, Faults: r.proofs(f), Try: &t, Standstill: Standstill{t.Work, standstill.From, standstill.To}}
+func (r *Record) exhibitOf(f *fault, t Tries, late period) *Exhibit {
+	e := &Exhibit{Run: r.Dir, Faults: r.proofs(f), Try: &t, Downtime: Downtime{t.Work, late.From, late.To}}
 	if f.strike().Start == nil {
 		return e
 	}
 	band := r.band(f)
-	shown := period{From: band.From, To: max(band.To, standstill.To)}
+	shown := period{From: band.From, To: max(band.To, late.To)}
 	g := f.holder(r.lock.Grants)
 	if g != nil {
 		e.Story = r.storyOfTry(f, g) + r.onVotes(g)

@@ -92,7 +92,7 @@ func (c *analyser) confirmLongLease(n *Counts) {
 	i := slices.IndexFunc(n.Noted, func(m Mistake) bool { return m.Name == checker.LongLease })
 	if i >= 0 && len(blocked) > 0 && c.Verdict.Disturbed == "" {
 		m := n.Noted[i]
-		m.Words = fmt.Sprintf("the key of the lock outlasts its lease of %s, and nobody got the lock for %s after %s",
+		m.Words = fmt.Sprintf("the key of the lock outlasts its lease of %s, and jobs were late for %s after %s",
 			duration.Exact(c.ttl()), duration.Seconds(blocked[0].Longest), One(KindNamed(blocked[0].Kind).Noun))
 		addByName(&n.Mistakes, m)
 	}

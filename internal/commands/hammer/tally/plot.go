@@ -16,9 +16,9 @@ type Plot struct {
 	Wrong [][2]int64 `json:"wrong,omitempty"`
 	// Refused is the same for the reads and writes that the guard refused. It has one for each step.
 	Refused [][2]int64 `json:"refused,omitempty"`
-	// Standstills is empty if the plot is Crowded.
-	Standstills []Standstill `json:"standstills,omitempty"`
-	Waits       Waits        `json:"waits,omitzero"`
+	// Downtimes is empty if the plot is Crowded.
+	Downtimes []Downtime `json:"standstills,omitempty"`
+	Waits     Waits      `json:"waits,omitzero"`
 	// Bands is empty if the plot is Crowded: it has too many faults to show them.
 	Bands   []Band `json:"bands,omitempty"`
 	Crowded bool   `json:"crowded,omitempty"`
@@ -38,8 +38,8 @@ type Band struct {
 	To   time.Duration `json:"to"`
 }
 
-// Standstill is a time in which the work was down or stuck.
-type Standstill struct {
+// Downtime is a time in which the work was down or stuck.
+type Downtime struct {
 	Outcome Outcome       `json:"outcome"`
 	From    time.Duration `json:"from"`
 	To      time.Duration `json:"to"`
@@ -70,7 +70,7 @@ func (c *analyser) plot() Plot {
 	p := newPlot(c.workEnd())
 	at := func(t time.Duration) *Point { return &p.Points[min(t, p.Length)/p.Step] }
 	for i, e := range c.lock.Resource.Accepted {
-		t, value := c.meter.TimeOfEffect(e), c.r.Rules.Shown(e.Event.Value)
+		t, value := c.r.TimeOfEffect(e), c.r.Rules.Shown(e.Event.Value)
 		point := at(t)
 		point[0], point[1] = int64(i+1), value
 		if c.harm(e) > 0 {
@@ -79,7 +79,7 @@ func (c *analyser) plot() Plot {
 	}
 	for _, e := range c.r.Ledger {
 		if e.Event.Result == history.Refused {
-			p.Refused = append(p.Refused, [2]int64{c.meter.TimeOfEffect(e).Milliseconds(), c.r.Rules.Shown(e.Event.Value)})
+			p.Refused = append(p.Refused, [2]int64{c.r.TimeOfEffect(e).Milliseconds(), c.r.Rules.Shown(e.Event.Value)})
 		}
 	}
 	for i := 1; i < len(p.Points); i++ {
@@ -123,7 +123,7 @@ func (c *Counts) addPlot(run *Counts) {
 		c.first = &old
 	}
 	if p.Crowded || len(p.Bands) > maxBands {
-		p.Bands, p.Standstills = nil, nil
+		p.Bands, p.Downtimes = nil, nil
 		p.Crowded, c.FirstPlot = true, c.first
 	}
 	c.Plot = p
@@ -145,8 +145,8 @@ func (p *Plot) place(part Plot, start time.Duration, base Point, filled int) int
 	for _, w := range part.Refused {
 		p.Refused = append(p.Refused, [2]int64{start.Milliseconds() + w[0], base.Value() + w[1]})
 	}
-	for _, s := range part.Standstills {
-		p.Standstills = append(p.Standstills, Standstill{s.Outcome, start + s.From, start + s.To})
+	for _, s := range part.Downtimes {
+		p.Downtimes = append(p.Downtimes, Downtime{s.Outcome, start + s.From, start + s.To})
 	}
 	for _, b := range part.Bands {
 		p.Bands = append(p.Bands, Band{b.Kind, start + b.From, start + b.To})

@@ -10,7 +10,6 @@ import (
 
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/results"
-	"lockchaos/internal/history/tolerance"
 )
 
 // This file sums up the runs with random faults.
@@ -24,7 +23,7 @@ type Statistics struct {
 	// Undisturbed counts the runs that this machine has not slowed by a tenth. With counts those of them that had a cause or an event.
 	Undisturbed int            `json:"calm"`
 	With        map[string]int `json:"with"`
-	// Idle sums up the share of each run in which nobody could work, and IdleSquares the squares of these shares.
+	// Idle sums up the share of each run that outages took, and IdleSquares the squares of these shares.
 	Idle        float64 `json:"idle"`
 	IdleSquares float64 `json:"idle_squares"`
 	// Inconclusive counts the runs that prove less than they should. Counts.Gap tells the first.
@@ -54,8 +53,11 @@ func (c *analyser) countRandom(n *Counts) {
 		n.addTries(Tries{Try: n.LastTry.Try, N: 1, Run: c.Dir})
 	}
 	if len(c.lock.Grants) > 0 {
-		x.Idle = summable(c.measureIdle(n))
+		x.Idle = summable(float64(c.meter.Within(period{To: c.workEnd()}).Lost) / float64(c.workEnd()))
 		x.IdleSquares = summable(x.Idle * x.Idle)
+	}
+	if longest := c.meter.Longest().Lost; longest > 0 {
+		n.Outage = Outage{longest, plan.Random.Name}
 	}
 	if wasBusy := c.stalled(0, c.workEnd()) > c.workEnd()/10; wasBusy || c.CutShort {
 		return
@@ -73,18 +75,6 @@ func (c *analyser) countRandom(n *Counts) {
 
 // summable rounds a share to 30 binary digits. Sums of such shares are exact, so shards add up to the sum of one call.
 func summable(share float64) float64 { return math.Round(share*(1<<30)) / (1 << 30) }
-
-// measureIdle returns the share of the run that outages took, and notes the longest.
-func (c *analyser) measureIdle(n *Counts) float64 {
-	var sum time.Duration
-	for _, p := range c.meter.Standstills(period{To: c.workEnd()}) {
-		if p.Length() >= tolerance.LeastOutage(c.ttl()) {
-			sum += p.Length()
-			n.Outage = Outage{max(n.Outage.Length, p.Length()), plan.Random.Name}
-		}
-	}
-	return float64(sum) / float64(c.workEnd())
-}
 
 // plus returns the sum. Both may be nil.
 func (x *Statistics) plus(y *Statistics) *Statistics {
@@ -210,7 +200,7 @@ func (r *Result) randomRates(l *Lock) (all []results.Rate) {
 		}
 	}
 	add(anyCause, "had two holders", StatisticsOf(l.Rows...))
-	add(longOutage, "had no work for a quarter of their time", StatisticsOf(r.Unfenced(l)...))
+	add(longOutage, "had outages for a quarter of their time", StatisticsOf(r.Unfenced(l)...))
 	if i := slices.IndexFunc(l.Rows, r.ChecksTokens); i >= 0 {
 		add(stuckFence, "left the fence stuck", StatisticsOf(l.Rows[i]))
 	}

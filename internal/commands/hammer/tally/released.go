@@ -1,12 +1,15 @@
 package tally
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/remedy"
+	"lockchaos/internal/text/duration"
 )
 
 // This file completes what earlier releases have saved.
@@ -61,4 +64,54 @@ func (s *Setup) OnSilence() string {
 		return RedsyncWaits
 	}
 	return s.AgainstSilence
+}
+
+// CountsStandstills reports whether a result is from 622013f7 or earlier. An outage was then a time in which workers
+// asked and nobody worked, and a fault could also leave the work slow or partly down.
+func (r *Result) CountsStandstills() bool { return r.Method < 5 }
+
+// The outcomes of a result that counts standstills.
+const (
+	slow       Outcome = "slow"
+	partlyDown Outcome = "partly-down"
+)
+
+// ReleasedLegend explains the outcomes that a result that counts standstills defines differently.
+var ReleasedLegend = map[Outcome]string{
+	Back:       "back in: the work stopped, and each worker had service again within that time.",
+	partlyDown: "N of M down: that many workers had no service until we repaired the fault.",
+	slow:       "N× slower: each job took that much longer until we repaired the fault.",
+	Down:       "down: nobody could work until we repaired the fault.",
+}
+
+// releasedDegrees are the highest numbers of some tries that were slow or partly down.
+type releasedDegrees struct {
+	WorkersDown int     `json:"workers_down,omitempty"`
+	Slower      float64 `json:"slower,omitempty"`
+}
+
+func (d releasedDegrees) compare(other releasedDegrees) int {
+	return cmp.Or(cmp.Compare(d.Slower, other.Slower), d.WorkersDown-other.WorkersDown)
+}
+
+func (d *releasedDegrees) raise(to releasedDegrees) {
+	d.WorkersDown, d.Slower = max(d.WorkersDown, to.WorkersDown), max(d.Slower, to.Slower)
+}
+
+// Degree words an outcome that only earlier releases had, for a cell and for a sentence about the work. Both are "" for any other.
+func (d releasedDegrees) Degree(o Outcome, workers int) (inCell, inSentence string) {
+	switch o {
+	case slow:
+		return duration.Slowdown(d.Slower), "was up to " + duration.Slowdown(d.Slower)
+	case partlyDown:
+		return fmt.Sprintf("%d of %d down", d.WorkersDown, workers), fmt.Sprintf("was down for %d of %d workers", d.WorkersDown, workers)
+	}
+	return "", ""
+}
+
+// isReleasedAs reports whether an earlier release may have saved a try with another outcome for its work.
+func isReleasedAs(t, saved Try, method int) bool {
+	isAlike := func(o Outcome) bool { return (t.Outcome == o) == (saved.Outcome == o) }
+	isSameHold := method < 3 || t.Hold == saved.Hold && t.StuckFence == saved.StuckFence
+	return method < 5 && t.Kind == saved.Kind && isSameHold && isAlike(Broke) && isAlike(Untested)
 }

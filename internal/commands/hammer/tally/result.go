@@ -248,7 +248,7 @@ type Harm struct {
 	Lost int64 `json:"lost"`
 }
 
-// Outage is the longest time in which nobody got the lock, with the kind of its fault.
+// Outage is the longest outage, with the kind of its fault.
 type Outage struct {
 	Length time.Duration `json:"length"`
 	Kind   string        `json:"kind,omitempty"`

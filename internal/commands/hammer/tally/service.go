@@ -82,7 +82,7 @@ func (c *analyser) absences() (all []Absence) {
 	if c.isOnUsersServer() || c.move() == nil {
 		least = leastAbsence
 	}
-	l := listener{c, merged(taken), max(least, 4*checker.Quantile(took, 80))} // some clients wait within an acquire
+	l := listener{c, facts.Merged(taken), max(least, 4*checker.Quantile(took, 80))} // some clients wait within an acquire
 	for _, worker := range slices.SortedFunc(maps.Keys(calls), byNumber) {
 		all = append(all, l.absencesOf(worker, calls[worker])...)
 	}
@@ -110,7 +110,7 @@ func (l listener) absencesOf(worker string, calls []*facts.Op) (all []Absence) {
 		t := l.troubleOf(o)
 		isFirst := i == 0 && len(calls) > 1 // it opens the connection
 		if t != nil && !isFirst {
-			open = cmp.Or(open, &Absence{Worker: worker, From: l.meter.Asked(o)})
+			open = cmp.Or(open, &Absence{Worker: worker, From: l.asked(o)})
 			if t.failed || !hasFailed {
 				open.Error = t.words
 			}
@@ -167,7 +167,7 @@ func (l listener) troubleOf(o *facts.Op) *trouble {
 		return &trouble{words: "The client said: " + o.Ret.Text, failed: true}
 	case isSlow:
 		return &trouble{words: "One lock operation took " + duration.Seconds(l.took(o)), answered: true}
-	case result == history.Refused && !l.taken.meets(o.Call.T, o.Ret.T): // some hosts report each error as a refusal
+	case result == history.Refused && !l.taken.Meets(o.Call.T, o.Ret.T): // some hosts report each error as a refusal
 		return &trouble{words: "The client refused the lock, although nobody had it"}
 	}
 	return nil

@@ -93,7 +93,7 @@ func (c *analyser) journal(absences []Absence) *Journal {
 			stalls = append(stalls, period{From: e.T - length, To: e.T})
 		}
 	}
-	for _, p := range merged(stalls) {
+	for _, p := range facts.Merged(stalls) {
 		d.Blind = keep(d, d.Blind, Span{p.From, p.To - p.From})
 	}
 	answers := c.answers()
@@ -222,7 +222,7 @@ func (d *Journal) try(last Stoppage) Try {
 // signsOfFailover returns when the workers met a new primary, or an outage that a new connection or their own calls confirm.
 func (c *analyser) signsOfFailover(d *Journal) (all []time.Duration) {
 	for _, at := range d.NewPrimaries {
-		if len(c.meter.Jobs) > 0 && at > c.meter.Jobs[0].From {
+		if len(c.meter.Holds) > 0 && at > c.meter.Holds[0].From {
 			all = append(all, at)
 		}
 	}
@@ -282,7 +282,7 @@ func (c *analyser) episodes(pairs []pair) periods {
 	for _, p := range pairs {
 		all = append(all, period{From: p.rival.Got(), To: p.rival.Got() + max(2*time.Second, c.ttl())})
 	}
-	return merged(all)
+	return facts.Merged(all)
 }
 
 // unseenCause returns the cause of an overlap on the user's own Redis.

@@ -3,6 +3,7 @@ package tally
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"lockchaos/checker/facts"
@@ -110,7 +111,7 @@ func (c *analyser) stoppages(answers []Answer) (all []Stoppage) {
 	explained = append(explained, c.keyTimes()...)
 	began := c.lock.Acquires[0].Call.T
 	wasHeldBack := c.notes(history.CodeHeldTooLong) != nil
-	gaps := c.meter.Standstills(period{From: began, To: c.lastReturn()})
+	gaps := c.gapsInWork(period{From: began, To: c.lastReturn()})
 	for i, gap := range gaps {
 		least := leastAbsence
 		if i == 0 { // the clients connect first
@@ -143,7 +144,50 @@ func (c *analyser) lastReturn() (last time.Duration) {
 	return last
 }
 
-func (c *analyser) took(o *facts.Op) time.Duration { return o.Took() - c.meter.Paced[o.ID] }
+func (c *analyser) took(o *facts.Op) time.Duration { return o.Took() - c.paced[o.ID] }
+
+// asked returns when a call would have begun if chaos had not held it back.
+func (c *analyser) asked(o *facts.Op) time.Duration { return o.Call.T + c.paced[o.ID] }
+
+// gapsInWork returns the times of a period in which workers asked for the lock, and nobody worked. The last one ends
+// with the period, and may be empty.
+func (c *analyser) gapsInWork(in period) (all []period) {
+	tries := map[string][]*facts.Op{}
+	for _, o := range c.lock.Acquires {
+		tries[o.Call.Host] = append(tries[o.Call.Host], o)
+	}
+	free := in.From
+	var last *facts.Grant
+	for _, h := range c.meter.HoldsIn(period{From: -1, To: in.To - 1}) {
+		if h.From > free {
+			all = append(all, c.sinceAsked(period{From: free, To: h.From}, last, tries))
+		}
+		if h.To >= free {
+			free, last = h.To, h.Grant
+		}
+	}
+	return append(all, c.sinceAsked(period{From: min(free, in.To), To: in.To}, last, tries))
+}
+
+// sinceAsked leaves out the start of a gap, in which all workers rested. A prompt refusal before the last holder has
+// released the lock is no sign of an outage. last may be nil.
+func (c *analyser) sinceAsked(gap period, last *facts.Grant, tries map[string][]*facts.Op) period {
+	released := gap.From
+	if last != nil && last.Released() && last.Releases[0].Ret != nil && last.Releases[0].Ret.T < gap.From+leastAbsence {
+		released = last.Releases[0].Ret.T
+	}
+	isUnserved := func(o *facts.Op) bool {
+		return o.Result() != history.Refused || c.asked(o) >= released || c.took(o) >= leastAbsence
+	}
+	first := gap.To
+	for _, own := range tries {
+		own = own[sort.Search(len(own), func(i int) bool { return own[i].Ret == nil || own[i].Ret.T > gap.From }):]
+		if i := slices.IndexFunc(own, isUnserved); i >= 0 {
+			first = min(first, c.asked(own[i]))
+		}
+	}
+	return period{From: max(gap.From, first), To: gap.To}
+}
 
 // causesIn gives each moment of a gap to the first answer that covers it.
 func (c *analyser) causesIn(gap period, explained []Answer) (all []Answer) {
@@ -155,7 +199,7 @@ func (c *analyser) causesIn(gap period, explained []Answer) (all []Answer) {
 		if i := slices.IndexFunc(explained, func(a Answer) bool { return a.From <= t && t < a.From+a.Length }); i >= 0 {
 			now = explained[i]
 		}
-		if (now.Cause == Client || now.Cause == LeftoverKey) && refusals.meets(t, t) {
+		if (now.Cause == Client || now.Cause == LeftoverKey) && refusals.Meets(t, t) {
 			now = Answer{Cause: Refusals}
 		}
 		i := slices.IndexFunc(all, func(a Answer) bool { return a.Cause == now.Cause })

@@ -64,7 +64,7 @@ func (c *analyser) timelineOf(p period) (t Timeline) {
 	}
 	t.From, t.To, t.Lanes = from.Milliseconds(), to.Milliseconds(), c.lanes(shown)
 	for _, e := range c.r.Ledger {
-		at := c.meter.TimeOfEffect(e)
+		at := c.r.TimeOfEffect(e)
 		switch ms := at.Milliseconds(); {
 		case at < from || at > to:
 		case e.Event.Result != history.OK:

@@ -16,18 +16,19 @@ type Outcome string
 
 // The outcomes.
 const (
-	Broke      Outcome = "broke"       // two workers had the lock, during the fault or because of it
-	Stuck      Outcome = "stuck"       // nobody could work, even after the repair
-	Down       Outcome = "down"        // nobody could work until we repaired the fault
-	Slow       Outcome = "slow"        // the work crawled until we repaired the fault
-	PartlyDown Outcome = "partly-down" // some workers had no service until we repaired the fault
-	Back       Outcome = "back"        // workers had no service for a while, and then the system healed by itself
-	Held       Outcome = "held"        // rivals asked in time, none got the lock wrongly, and the work went on
-	Untested   Outcome = "untested"    // see Reason
+	Broke    Outcome = "broke"    // two workers had the lock, during the fault or because of it
+	Stuck    Outcome = "stuck"    // nobody could work, even after the repair
+	Down     Outcome = "down"     // a worker was still late when we repaired the fault
+	Back     Outcome = "back"     // jobs were late for a while, and then the system healed by itself
+	Held     Outcome = "held"     // rivals asked in time, none got the lock wrongly, and the work went on
+	Untested Outcome = "untested" // see Reason
 )
 
-// worstFirst puts Untested last, because any other try is evidence.
-var worstFirst = []Outcome{Broke, Stuck, Down, Slow, PartlyDown, Back, Held, Untested}
+// WorstFirst puts Untested last, because any other try is evidence.
+var WorstFirst = []Outcome{Broke, Stuck, Down, slow, partlyDown, Back, Held, Untested}
+
+// NeedsRepair reports whether only our repair has ended the outage.
+func (o Outcome) NeedsRepair() bool { return o == Down || o == slow }
 
 // Hold says how long the holder worked whose server failed. It is empty for other tries, and before Method 3.
 type Hold string
@@ -72,7 +73,7 @@ func (t Try) SeeksTwoHolders() bool { return t.Hold != Usual || KindNamed(t.Kind
 
 // try derives the result of a try. end is the start of the next try, or the end of the run.
 func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
-	t, standstill := c.workIn(f, end)
+	t, late := c.workIn(f, end)
 	t.Kind, t.Hold, t.Outcome = f.kind.Name, f.hold(), t.Work
 	t.N, t.Run = 1, c.Dir
 	isHidden := t.Work != Stuck && c.hidesOutage(f)
@@ -83,7 +84,7 @@ func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
 	case f.broke && t.Reason != NoEffect:
 		t.Outcome, t.Reason = Broke, ""
 	case t.Outcome == Held || t.Outcome == Back: // these say that the lock kept its rivals out
-		t.Reason = c.doubtAbout(f, t.Work, standstill)
+		t.Reason = c.doubtAbout(f, t.Work, late)
 	}
 	if t.Reason != "" {
 		t.Outcome = Untested
@@ -97,7 +98,7 @@ func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
 		return t, period{}
 	}
 	t.Outages = []time.Duration{t.Longest}
-	return t, standstill
+	return t, late
 }
 
 // followsOverrun reports whether the last release before a fault came after the end of its lease.
@@ -113,12 +114,11 @@ func (c *analyser) followsOverrun(f *fault) bool {
 // hidesOutage reports whether a stretched hold may have kept workers waiting who would otherwise have met the fault. In
 // a round of its own, a try shows its outage if the hold kept nobody out, or if workers never came back.
 func (c *analyser) hidesOutage(f *fault) bool {
-	neverCameBack := slices.ContainsFunc(c.away, func(a Absence) bool { return a.Never })
-	return f.hold() == Stretched && !(f.kind.Alone && (f.broke || neverCameBack))
+	return f.hold() == Stretched && !(f.kind.Alone && (f.broke || c.hasStrandedWorker()))
 }
 
 // doubtAbout says why a try without two holders is no evidence, or returns "".
-func (c *analyser) doubtAbout(f *fault, work Outcome, standstill period) Reason {
+func (c *analyser) doubtAbout(f *fault, work Outcome, late period) Reason {
 	g := f.holder(c.lock.Grants)
 	switch {
 	case g == nil, !c.r.ByClaims() && g.Won == 0 && !c.r.Fleeting(g):
@@ -136,7 +136,7 @@ func (c *analyser) doubtAbout(f *fault, work Outcome, standstill period) Reason 
 	}
 	window := period{From: f.strike().Start.T, To: c.holds[g.Index].EndT}
 	if f.kind.OfHolder { // the lock of a dead holder must keep rivals out until it ends
-		window.To = max(window.To, standstill.To, g.Got()+c.ttl())
+		window.To = max(window.To, late.To, g.Got()+c.ttl())
 	}
 	rivals := c.rivalsIn(window, g.Host)
 	switch {
@@ -245,14 +245,14 @@ func (c *analyser) tries(yield func(*fault, time.Duration) bool) {
 	}
 }
 
-// countTries adds the result of each try, and marks in the plot where the work stood still.
+// countTries adds the result of each try, and marks in the plot where the work was down or stuck.
 func (c *analyser) countTries(n *Counts) {
 	for f, end := range c.tries {
-		t, standstill := c.try(f, end)
+		t, late := c.try(f, end)
 		n.addTries(t)
 		n.LastTry = NumberedTry{f.try, t.Try}
 		if t.Work == Down || t.Work == Stuck {
-			n.Plot.Standstills = append(n.Plot.Standstills, Standstill{t.Work, standstill.From, standstill.To})
+			n.Plot.Downtimes = append(n.Plot.Downtimes, Downtime{t.Work, late.From, late.To})
 		}
 		if t.StuckFence {
 			continue

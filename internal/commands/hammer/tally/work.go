@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/checker"
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
 	"lockchaos/internal/history"
@@ -13,34 +12,7 @@ import (
 
 // This file says what a try did to the work.
 
-// leaveOutStagedWork ends a job where a fault stops its holder, or begins to stretch its hold. A holder with its usual
-// work waits for the proof of the fault. That wait is no outage if the servers then take its release.
-func (c *analyser) leaveOutStagedWork() {
-	for _, f := range c.faults {
-		if f.strike().Start == nil {
-			continue
-		}
-		g := f.holder(c.lock.Grants)
-		i := slices.IndexFunc(c.meter.Jobs, func(job outage.Job) bool { return job.Grant == g })
-		switch {
-		case i < 0:
-		case f.hold() != Usual:
-			c.meter.Jobs[i].To = min(c.meter.Jobs[i].To, f.strike().Start.T)
-		case isServed(g, f.strike()):
-			c.meter.Jobs[i].To = g.Releases[0].Call.T
-		}
-	}
-}
-
-// isServed reports whether the servers took a release at once. The lease may have ended during a long proof.
-func isServed(g *facts.Grant, strike *facts.Fault) bool {
-	if len(g.Releases) == 0 || g.Releases[0].Ret == nil || g.Releases[0].Took() >= outage.Prompt {
-		return false
-	}
-	return g.Released() || g.Releases[0].Result() == history.Gone && !strike.Does(history.EndsNode)
-}
-
-// workIn returns the outcome for the work with its numbers, and the longest standstill.
+// workIn returns the outcome for the work with its numbers, and the time in which jobs were late.
 func (c *analyser) workIn(f *fault, end time.Duration) (Tries, period) {
 	isLast := end == c.end()
 	untested := func(why Reason) Tries { return Tries{Try: Try{Work: Untested, Reason: why}} }
@@ -55,123 +27,78 @@ func (c *analyser) workIn(f *fault, end time.Duration) (Tries, period) {
 		return untested(NoRepair), period{}
 	}
 	struck := f.strike().Start.T
-	window := period{From: f.start().T, To: c.recovered(f, end)}
-	longest := slices.MaxFunc(c.meter.Standstills(window), outage.Longer)
+	o := c.meter.Since(period{From: f.start().T, To: end})
+	t := Tries{Longest: o.Lost}
 	switch {
 	case c.hasStuckFence(struck, end):
-		return Tries{Try: Try{Work: Stuck, StuckFence: true}, Longest: longest.Length()}, longest
+		t.Work, t.StuckFence = Stuck, true
 	case isLast && c.ending.isStuck:
-		return Tries{Try: Try{Work: Stuck}, Longest: end - c.lastWork()}, period{From: c.lastWork(), To: end}
-	}
-	x := outage.Lasting{Longest: longest}
-	// A late holder may come back as soon as a rival has the lock, so that rival has had no time to write.
-	if f.kind.Repaired && !(f.kind.OfHolder && f.broke) {
-		x = c.untilRepair(f, longest)
-	}
-	if f.kind.Lasts() {
-		window = c.lifeOf(f.strike())
-	}
-	t := Tries{Longest: x.Longest.Length(), WorkersDown: x.WorkersDown, Slower: x.Slower}
-	c.addAbsences(&t, f, window)
-	switch {
-	case x.IsTotal:
-		t.Work = Down
-	case t.Slower > 0:
-		t.Work = Slow
-	case t.WorkersDown > 0:
-		t.Work = PartlyDown
+		t.Work = Stuck
+	case c.isDown(f, o):
+		t.Work, t.ShutOut = Down, c.hasShutOut(f)
 	case !c.hasWorked(struck, end):
-		return untested(NoRival), x.Longest
+		return untested(NoRival), o.Period
 	case t.Longest >= tolerance.LeastOutage(c.ttl()):
-		t.Work = Back
+		t.Work, t.Unanswered = Back, c.unanswered(period{From: struck, To: end})
 	default:
 		t.Work = Held
 	}
-	return t, x.Longest
+	return t, o.Period
 }
 
-// lifeOf returns the time from the start of a fault to its repair.
-func (c *analyser) lifeOf(p *facts.Fault) period {
+// isDown reports whether a worker was still late when we repaired a fault, or never came back from a failover.
+func (c *analyser) isDown(f *fault, o outage.Outage) bool {
+	if f.kind.Moves {
+		return c.hasStrandedWorker()
+	}
+	if f.kind.OfHolder && f.broke { // a rival had the lock before the repair
+		return false
+	}
+	return f.kind.Repaired && slices.ContainsFunc(f.leadingParts(), func(p *facts.Fault) bool {
+		repair := c.repairOf(p)
+		return o.IsDownAt(repair) && (p == f.strike() || repair <= f.strike().Start.T) // a later job has met the strike
+	})
+}
+
+func (c *analyser) repairOf(p *facts.Fault) time.Duration {
 	if p.Heal != nil {
-		return period{From: p.Start.T, To: p.Heal.T}
+		return p.Heal.T
 	}
-	return period{From: p.Start.T, To: c.r.TimeOf(p.Until(c.r))}
+	return c.r.TimeOf(p.Until(c.r))
 }
 
-// untilRepair measures a fault that we repair. longest is the longest standstill until the work had resumed. It counts
-// only for a fault that is too short to show more.
-func (c *analyser) untilRepair(f *fault, longest period) (x outage.Lasting) {
-	for _, p := range f.leadingParts() {
-		if x = c.meter.During(c.lifeOf(p)); x.IsTotal {
-			return x
-		}
+func (c *analyser) hasShutOut(f *fault) bool {
+	served := map[string]bool{}
+	for _, h := range c.meter.HoldsIn(period{From: f.strike().Start.T, To: c.repairOf(f.strike())}) {
+		served[h.Grant.Host] = true
 	}
-	if f.kind.Lasts() {
-		return x
-	}
-	return outage.Lasting{Longest: longest}
+	return len(served) < c.meter.Workers
 }
 
-// addAbsences makes the outage of a try last until the last worker had service again. The workers of a lock with votes
-// all wait for the same servers, and their failed tries are mostly split votes.
-func (c *analyser) addAbsences(t *Tries, f *fault, window period) {
-	if f.kind.OfHolder || c.r.Quorum() > 1 {
-		return
-	}
-	isPrompt := c.isPrompt()
+func (c *analyser) hasStrandedWorker() bool {
+	return slices.ContainsFunc(c.away, func(a Absence) bool { return a.Never })
+}
+
+// unanswered returns the longest time of a window in which the servers gave a worker no proper answer.
+func (c *analyser) unanswered(window period) (longest time.Duration) {
 	for _, a := range c.away {
-		length := min(a.From+a.Length, window.To) - max(a.From, window.From)
-		switch {
-		case a.Never && f.kind.Moves:
-			t.WorkersDown++
-		case isPrompt && t.WorkersDown == 0:
-			t.Unanswered = max(t.Unanswered, length)
-		}
+		longest = max(longest, period{From: a.From, To: a.From + a.Length}.Within(window).Length())
 	}
-	t.Longest = max(t.Longest, t.Unanswered)
-}
-
-// hasPromptClient reports whether an acquire usually returns at once. With any other client, a long call may only be a
-// wait for a lock that others have.
-func (c *analyser) hasPromptClient() bool {
-	var took []time.Duration
-	for _, o := range c.lock.Acquires {
-		if o.Ret != nil && c.isUsual(o) {
-			took = append(took, c.took(o))
-		}
-	}
-	slices.Sort(took)
-	return len(took) > 0 && checker.Quantile(took, 95) < outage.Prompt/10
+	return longest
 }
 
 func (c *analyser) hasStuckFence(from, to time.Duration) bool {
 	return slices.ContainsFunc(c.stuckFences, func(e *history.Event) bool { return from <= e.T && e.T <= to })
 }
 
-// hasWorked reports whether a job both began and ended in a period.
+// hasWorked reports whether an accepted hold both began and ended in a period.
 func (c *analyser) hasWorked(from, to time.Duration) bool {
-	return slices.ContainsFunc(c.meter.JobsIn(period{From: from, To: to}), func(job outage.Job) bool { return job.To <= to })
+	return slices.ContainsFunc(c.meter.HoldsIn(period{From: from, To: to}), func(h outage.Hold) bool { return h.To <= to })
 }
 
 func (c *analyser) lastWork() (last time.Duration) {
-	for _, job := range c.meter.Jobs {
-		last = max(last, job.To)
+	for _, h := range c.meter.Holds {
+		last = max(last, h.To)
 	}
 	return last
-}
-
-// recovered returns when the first job began after a fault and the hold that it met. After a failover behind one
-// address, each worker must be back, too. It is at most end.
-func (c *analyser) recovered(f *fault, end time.Duration) time.Duration {
-	if f.kind.Moves {
-		return end
-	}
-	over := c.band(f).To
-	if g := f.holder(c.lock.Grants); g != nil {
-		over = max(over, c.holds[g.Index].EndT)
-	}
-	if next := c.meter.JobsIn(period{From: over, To: end}); len(next) > 0 {
-		return next[0].From
-	}
-	return end
 }

@@ -183,7 +183,7 @@ func (a Assumption) isTooMuch() bool {
 // UsualBudget is the share of the time in which the work must go on, in per cent.
 const UsualBudget = 99.99
 
-// ReadBudget reads a share such as 99.99%, or the time without work in a year. It returns that time.
+// ReadBudget reads a share such as 99.99%, or the time of outage in a year. It returns that time.
 func ReadBudget(text string) (time.Duration, error) {
 	if text == "" {
 		text = fmt.Sprint(UsualBudget, "%")
@@ -196,5 +196,5 @@ func ReadBudget(text string) (time.Duration, error) {
 	if d, err := duration.Parse(text); err == nil && d <= Length/2 {
 		return d, nil
 	}
-	return 0, input.BadValue("budget", "%q: expected 50%% to 100%%, as in 99.99%%, or the time without work in a year, as in 30m", text)
+	return 0, input.BadValue("budget", "%q: expected 50%% to 100%%, as in 99.99%%, or the time of outage in a year, as in 30m", text)
 }

@@ -3,7 +3,6 @@ package year
 import (
 	"errors"
 	"math"
-	"slices"
 	"time"
 
 	"lockchaos/checker/facts"
@@ -141,7 +140,6 @@ func (l *Lab) watchCalm(each Each) (*calm, error) {
 	c := new(calm)
 	for i, r := range runs {
 		c.add(seed(i), r, seen)
-		l.usualGap = max(l.usualGap, slices.MaxFunc(l.meter(r).Standstills(seen), outage.Longer).Length())
 	}
 	if c.jobs == 0 {
 		return nil, errors.New("no worker got the lock, even without a fault")

@@ -33,7 +33,7 @@ func (y *Year) Candidates() []Column {
 	return slices.DeleteFunc(slices.Clone(y.Columns), func(c Column) bool { return c.Unmeasured != "" || c.IsSuspect })
 }
 
-// Fits reports whether the minutes without work fit the budget.
+// Fits reports whether the minutes of outage fit the budget.
 func (y *Year) Fits(col Column) bool { return y.minutesWith(col, Assumption{}) <= y.Budget.Minutes() }
 
 // Find returns the column of a name, or an empty one.

@@ -109,8 +109,8 @@ func (l *Lab) refine(all []*sample, c *calm, offset float64) (added []*try) {
 		var mean, square float64
 		n := float64(len(x.tries))
 		for _, t := range x.tries {
-			mean += t.loss.Without / n
-			square += t.loss.Without * t.loss.Without / n
+			mean += t.loss / n
+			square += t.loss * t.loss / n
 		}
 		if each := x.Rate * float64(l.times(x.Assumption)) * x.weight(c); !x.isLong && n > 0 {
 			total += each * mean
@@ -166,18 +166,18 @@ func (l *Lab) costOf(a Assumption, c *calm, samples []*sample) Cost {
 		if x.Fault != a.Fault {
 			continue
 		}
-		var loss, slope Loss
+		var loss, slope float64
 		for _, t := range x.tries {
 			weight := x.weight(c) / float64(len(x.tries))
-			loss = loss.plus(t.loss, weight)
-			slope = slope.plus(t.slope, weight)
+			loss += weight * t.loss
+			slope += weight * t.slope
 		}
-		cost.Slope = cost.Slope.plus(slope, 1)
+		cost.Slope.Without += slope
 		if x.isLong {
-			cost.AtHorizon = cost.AtHorizon.plus(loss.plus(slope, (cost.Horizon-x.Length).Seconds()), 1)
+			cost.AtHorizon.Without += loss + slope*(cost.Horizon-x.Length).Seconds()
 			continue
 		}
-		cost.Loss = cost.Loss.plus(loss, 1)
+		cost.Without += loss
 		cost.Tries += len(x.tries)
 		chances = append(chances, l.chanceIn(x, c).times(x.share))
 	}

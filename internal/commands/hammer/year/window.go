@@ -32,9 +32,6 @@ type Lab struct {
 	HasSnapshots bool
 	// Run must give the same history for the same scenario and seed.
 	Run func(s *scenario.Scenario, seed int64) (*history.History, error)
-
-	// usualGap is the longest standstill without a fault, as when a waiting client sleeps. No shorter one is an outage.
-	usualGap time.Duration
 }
 
 func (l *Lab) ttl() time.Duration { return l.Scenario.Lock.TTL.D() }
@@ -125,13 +122,6 @@ func (l *Lab) hasTwoHolders(r *facts.Run) bool {
 	return !r.Admits(lock.Promises).Legal() || !r.Admits(r.Working(lock)).Legal()
 }
 
-func (l *Lab) meter(r *facts.Run) *outage.Meter {
-	const mostGap = 2 * time.Second
-	m := outage.New(r, lockOf(r), l.mayOverrun())
-	m.Least = max(m.Least, min(l.usualGap*5/4, mostGap))
-	return m
-}
-
 // try is one fault at one moment of a run without faults.
 type try struct {
 	fault   *Fault
@@ -144,10 +134,9 @@ type try struct {
 
 // outcome is what a try has cost.
 type outcome struct {
-	loss Loss
-	// slope is what each further second of the fault would add.
-	slope    Loss
-	hasBroke bool
+	// loss has the seconds of outage, and slope what each further second of the fault would add.
+	loss, slope float64
+	hasBroke    bool
 	// isClose is set if a late reply has used up most of a lease.
 	isClose     bool
 	hasFailover bool
@@ -155,35 +144,37 @@ type outcome struct {
 
 func (t *try) mayBreak() bool { return t.hasBroke || t.hasFailover }
 
-// longestWindow is the length of a fault beyond which we take any state for steady.
-const longestWindow = time.Hour
+const (
+	// longestWindow is the length of a fault beyond which we take any state for steady.
+	longestWindow = time.Hour
+	// longestHang is how long TCP waits for a silent server. A client without a timeout waits as long.
+	longestHang = 16 * time.Minute
+)
 
 // measure simulates a long fault only until the state is steady: until the work goes on as usual, or not at all. Any
-// other state may pass, as when go-redis stops dialling a dead server. So may an outage of Sentinel, which repeats a
-// failed failover after minutes.
+// other state may pass, as when go-redis stops dialling a dead server. With several machines, so may a total outage:
+// a client gives up a connection, or Sentinel repeats a failed failover. The run then goes on until no job is late.
 func (l *Lab) measure(t *try) error {
-	const allTheTime = 0.9
 	horizon, recovery := l.horizon(), l.recovery()
-	patience := l.Lock.Timers().Recovery() + l.recovery()
+	patience := max(l.Lock.Timers().Recovery()+l.recovery(), longestHang)
 	for {
-		goesOn, err := l.measureUntil(t, horizon, recovery)
-		isDown := t.slope.Without > allTheTime && (l.Lock.System.Sentinels == 0 || horizon > patience)
-		isSteady := t.slope == Loss{} || isDown || horizon >= min(t.length, longestWindow)
+		isSteady, goesOn, err := l.measureUntil(t, horizon, recovery)
+		mayPass := t.slope > 0 && l.Lock.Machines > 1 && horizon < patience
 		switch {
 		case err != nil:
 			return err
-		case !isSteady:
+		case (!isSteady || mayPass) && horizon < min(t.length, longestWindow):
 			horizon *= 4
-		case goesOn && recovery <= patience:
-			recovery += patience
+		case goesOn && recovery < patience:
+			recovery *= 4
 		default:
 			return nil
 		}
 	}
 }
 
-// measureUntil ends a fault at the horizon, and extrapolates. goesOn is set if the work has not resumed by the end.
-func (l *Lab) measureUntil(t *try, horizon, recovery time.Duration) (goesOn bool, err error) {
+// measureUntil ends a fault at the horizon, and extrapolates. goesOn is set if a job is still late at the end.
+func (l *Lab) measureUntil(t *try, horizon, recovery time.Duration) (isSteady, goesOn bool, err error) {
 	s := strike{lock: l.Lock, in: l.Scenario, machine: t.machine, worker: t.worker, at: t.at, length: min(t.length, horizon)}
 	if t.fault == Jump {
 		s.length = t.length
@@ -192,30 +183,37 @@ func (l *Lab) measureUntil(t *try, horizon, recovery time.Duration) (goesOn bool
 	window := outage.Period{From: t.at, To: endOf(all) + recovery}
 	r, err := l.play(t.seed, all, window.To, t.fault == Upgrade && l.HasSnapshots)
 	if err != nil {
-		return false, err
+		return false, false, err
 	}
 	if err := errors.Join(unproved(r, len(all))...); err != nil {
-		return false, err
+		return false, false, err
 	}
-	m := l.meter(r)
-	if t.fault == Split { // its own side decides whether that worker can work, and no lock can help it
-		m.Ignore(t.worker)
-	}
+	m := outage.New(r, lockOf(r), l.mayOverrun())
+	m.Workers, m.MeanRest = l.Scenario.Hosts, l.Rest
 	isLate := func(g *facts.Grant) bool { return g.Ret().Validity < l.ttl()/2 }
 	t.outcome = outcome{hasBroke: l.hasTwoHolders(r), isClose: slices.ContainsFunc(lockOf(r).Grants, isLate)}
 	t.hasFailover = slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Kind == history.Master })
-	without, goesOn := m.Without(window, window)
-	t.loss.Without = without.Seconds()
+	isSteady = true
 	for _, life := range livesOf(all) {
-		t.loss.Slow += m.Slow(window, life, l.steady()).Seconds()
-		if s.length >= l.horizon() && t.fault != Jump {
-			life.From = life.To - max(l.steady(), s.length/4)
-			without, _ := m.Without(window, life)
-			t.slope = t.slope.plus(Loss{without.Seconds(), m.Slow(window, life, life.Length()).Seconds()}, 1/life.Length().Seconds())
+		if s.length < l.horizon() || t.fault == Jump {
+			break
 		}
+		life.From = life.To - max(l.steady(), s.length/4)
+		slope, isKnown := slopeIn(m, life)
+		t.slope, isSteady = t.slope+slope, isSteady && isKnown
 	}
-	t.loss = t.loss.plus(t.slope, (t.length - s.length).Seconds())
-	return goesOn, nil
+	o := m.Within(window)
+	t.loss = o.Lost.Seconds() + t.slope*(t.length-s.length).Seconds()
+	return isSteady, o.IsDownAt(window.To), nil
+}
+
+// slopeIn returns the share of a period in which a new job would be late. isSteady is set if that was no job, or each one.
+func slopeIn(m *outage.Meter, p outage.Period) (slope float64, isSteady bool) {
+	o, hasWorked := m.Within(p), len(m.HoldsIn(p)) > 0
+	if !hasWorked && o.IsDownAt(p.To) {
+		return 1, true
+	}
+	return min(1, o.Lost.Seconds()/p.Length().Seconds()), hasWorked && o.Lost == 0
 }
 
 // unproved returns an error for each fault that has failed. A run in which nothing happened would cost nothing.

@@ -22,7 +22,7 @@ type Year struct {
 	// Jobs is the number of jobs in a second. Odds is the command that counts the pauses of workers.
 	Jobs float64 `json:"jobs_per_second"`
 	Odds string  `json:"odds"`
-	// Budget is the most time without work.
+	// Budget is the longest outage that a year may have.
 	Budget  time.Duration `json:"budget"`
 	Assumed []Assumption  `json:"assumed"`
 	Columns []Column      `json:"locks"`
@@ -55,10 +55,11 @@ type Column struct {
 	Costs []Cost  `json:"costs,omitempty"`
 	// Overlap is the part of Without in which independent faults have taken that majority.
 	Overlap float64 `json:"minutes_of_overlap,omitempty"`
-	// These are the sums for a year. TwoHolders counts faults, and is nil if it was not measured.
+	// These are the sums for a year. Without has the minutes of outage. TwoHolders counts faults, and is nil if it was not measured.
 	Without    Estimate  `json:"minutes_without_work"`
-	Slow       Estimate  `json:"minutes_slow"`
 	TwoHolders *Estimate `json:"two_holders,omitempty"`
+	// Slow is only in files of earlier releases.
+	Slow Estimate `json:"minutes_slow,omitzero"`
 }
 
 // Cost is the mean cost of one fault of any one machine.
@@ -77,17 +78,13 @@ type Cost struct {
 	Slope     Loss          `json:"slope,omitzero"`
 }
 
-// Loss has seconds without work, and seconds of slow work.
+// Loss has the seconds of an outage. Slow is only in files of earlier releases.
 type Loss struct {
 	Without float64 `json:"seconds_without_work"`
-	Slow    float64 `json:"seconds_slow"`
+	Slow    float64 `json:"seconds_slow,omitempty"`
 }
 
-func (l Loss) plus(other Loss, weight float64) Loss {
-	return Loss{l.Without + weight*other.Without, l.Slow + weight*other.Slow}
-}
-
-// withoutAt returns the seconds without work for a fault of another length than the assumed one. It interpolates
+// withoutAt returns the seconds of outage for a fault of another length than the assumed one. It interpolates
 // between the measured lengths.
 func (c Cost) withoutAt(length, assumed time.Duration) float64 {
 	beyond := (length - c.Horizon).Seconds()
@@ -176,7 +173,7 @@ func (y *Year) overlap(col Column, changed Assumption) float64 {
 	return mathext.RegIncBeta(atLeast, float64(col.Voters-bearable), min(1, away)) * Length.Minutes()
 }
 
-// without returns the minutes without work. changed replaces the assumption for its fault.
+// without returns the minutes of outage. changed replaces the assumption for its fault.
 func (y *Year) without(col Column, changed Assumption) Estimate {
 	seconds := 0.0
 	for _, c := range col.Costs {
@@ -193,16 +190,11 @@ func (y *Year) without(col Column, changed Assumption) Estimate {
 // addUp sets the sums of a column.
 func (y *Year) addUp(col *Column) {
 	var chances []Estimate
-	col.Slow = Estimate{}
 	for _, c := range col.Costs {
 		n := y.AssumptionOf(c).Rate * float64(c.Times)
-		col.Slow.Mean += n * c.Slow / 60
 		if c.TwoHolders != nil {
 			chances = append(chances, c.TwoHolders.times(n))
 		}
-	}
-	if col.Slow.Mean == 0 {
-		col.Slow.High = y.unseen(*col, Assumption{})
 	}
 	col.Without, col.Overlap = y.without(*col, Assumption{}), y.overlap(*col, Assumption{})
 	if !col.IsReal {

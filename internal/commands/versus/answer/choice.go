@@ -21,7 +21,7 @@ func lockAdvice(t *result.Table) point {
 	if _, found := advisedGuard(t); found {
 		p.Text = "With that guard, or if two holders would only waste work,"
 	}
-	p.Text += " take the fewest machines whose minutes without work a year fit your budget. The command below counts these minutes, and names the lock."
+	p.Text += " take the fewest machines whose minutes of outage a year fit your budget. The command below counts these minutes, and names the lock."
 	if len(candidates) < len(t.Locks) {
 		p.Text += " It has only the locks that these runs support."
 	}

@@ -56,7 +56,7 @@ func legend(t *result.Table) (all []string) {
 		return func(c *result.Cell) bool { return c.Outage(t.Settings).State == s }
 	}
 	explain("N× slower: each job takes that much longer until the fault is repaired", has(result.Slow))
-	explain(tillFixed+": nobody gets the lock until the fault is repaired", has(result.TillFixed))
+	explain(tillFixed+": the outage lasts until the fault is repaired", has(result.TillFixed))
 	explain(busy+": other work disturbed each measurement", func(c *result.Cell) bool { return c.Busy || c.Column.Cost.Busy })
 	explain("minority cut: under half of the servers, such as two of five, are unreachable during the acquire", func(c *result.Cell) bool {
 		return c.Row.ID == result.MinorityClock && c.Skip == nil

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	work "lockchaos/checker/outage"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/duration"
@@ -217,8 +216,12 @@ func assumedWords(c *result.Cell) string {
 }
 
 func outageGrid(t *result.Table) Grid {
-	g := Grid{Question: "How long does nobody get it?", About: fmt.Sprintf("%d clients ask for the lock all the time, and the fault strikes while one has it. "+
-		"A time is the longest gap between two grants. A gap below %s is no outage.", t.Settings.Hosts, duration.Seconds(t.Settings.LeastOutage()))}
+	question, meaning := "How long is the outage?", "For that time, a new job would be over a second late, as the mean of the clients. A time"
+	if t.CountsGaps() {
+		question, meaning = "How long does nobody get it?", "A time is the longest gap between two grants. A gap"
+	}
+	g := Grid{Question: question, About: fmt.Sprintf("%d clients ask for the lock all the time, and the fault strikes while one has it. %s below %s is no outage.",
+		t.Settings.Hosts, meaning, duration.Seconds(t.Settings.LeastOutage()))}
 	for _, r := range t.Rows {
 		measured := slices.ContainsFunc(r.Cells, func(c *result.Cell) bool { return c.Traffic != nil })
 		hasOutage := slices.ContainsFunc(r.Cells, func(c *result.Cell) bool { return c.Outage(t.Settings).State > result.NoOutage })
@@ -266,7 +269,7 @@ func outage(t *result.Table, c *result.Cell) Entry {
 	case result.PartlyDown:
 		e = Entry{Text: fmt.Sprintf("%d of %d down", c.Traffic.WorkersDown, t.Settings.Hosts), Tone: bad}
 	case result.Slow:
-		e = Entry{Text: work.Slowdown(c.Traffic.Slower), Tone: bad}
+		e = Entry{Text: duration.Slowdown(c.Traffic.Slower), Tone: bad}
 	case result.TillFixed:
 		e = Entry{Text: tillFixed, Tone: bad}
 	}

@@ -10,16 +10,16 @@ import (
 
 // Traffic is the availability of a lock under one fault. Its times count from the start of the fault.
 type Traffic struct {
-	// Outage is the longest time between two grants, less the work of the first.
+	// Outage is the time in which a new job would be late, as the mean of the hosts.
 	Outage time.Duration `json:"outage"`
-	// Whole is set if only the end of the fault ended the outage.
+	// Whole is set if a host was still late at the end of the fault.
 	Whole bool `json:"whole,omitempty"`
-	// WorkersDown and Slower say how the work went on beside a lasting fault. See outage.Lasting.
+	// WorkersDown and Slower say how the work went on beside a lasting fault. Only earlier releases set them.
 	WorkersDown int     `json:"workers_down,omitempty"`
 	Slower      float64 `json:"slower,omitempty"`
 	// After is the part of the outage that came after the end of a lasting fault.
 	After time.Duration `json:"after,omitempty"`
-	// During is the longest outage that began before the repair, if Outage began after it.
+	// During is the outage that began before the repair, if Outage began after it.
 	During   time.Duration   `json:"during,omitempty"`
 	FaultEnd time.Duration   `json:"fault_end"`
 	End      time.Duration   `json:"end"`
@@ -44,12 +44,12 @@ const (
 	Disturbed
 	NoOutage
 	Limited
-	PartlyDown
+	PartlyDown // only from earlier releases, as is Slow
 	Slow
 	TillFixed
 )
 
-// Outage is the time without a grant that a fault causes each time.
+// Outage is the outage that a fault causes each time.
 type Outage struct {
 	State OutageState
 	// Length is set for Limited. AfterRepair is a further time that began with the repair.

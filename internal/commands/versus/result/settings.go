@@ -80,7 +80,7 @@ func (s Settings) Retry() time.Duration {
 	return min(s.TTL/50, 100*time.Millisecond).Round(time.Millisecond)
 }
 
-// LeastOutage is the shortest time without a grant that the table shows. Shorter gaps occur without faults.
+// LeastOutage is the shortest outage that the table shows.
 func (s Settings) LeastOutage() time.Duration { return tolerance.LeastOutage(s.TTL) }
 
 // Cycle is about the time in which every host gets the lock once.

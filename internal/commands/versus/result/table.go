@@ -25,6 +25,9 @@ const Method = 3
 // MissedFailures reports whether the release that made the table is known to have said "no" wrongly.
 func (t *Table) MissedFailures() bool { return t.Method < 2 }
 
+// CountsGaps reports whether the table is from a release whose outage was the longest gap between two grants.
+func (t *Table) CountsGaps() bool { return t.Method < 3 }
+
 // Table has a cell for each row and each lock.
 type Table struct {
 	Version  int             `json:"version"`
