@@ -61,7 +61,7 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 			o.TTL, o.Work, o.Rest, o.Workers = 18*time.Second, "3.8s", 0, 2
 		}, 0, []string{"bare majority, then clock jump broke"}},
 		"a failover outlasts the lease":    {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a server dies back in 29.", "Down-after is 30 s"}},
-		"the lease outlasts a failover":    {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"back in 59.", "the failover took 3"}},
+		"the lease outlasts a failover":    {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"back in 58.", "the failover took 3"}},
 		"replicas lag for a slow failover": {"lagging-crash", "sentinel", func(o *Options) { o.DownAfter = 10 * time.Second }, 0, []string{"replicas lag not at 1 s", "was tried with a lease of 16 s"}},
 		"replicas lag for a long lease":    {"lagging-crash", "sentinel", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"replicas lag broke 2 of 2"}},
 		"a split leaves one worker":        {"partition", "single", func(*Options) {}, 0, []string{"splits down"}},

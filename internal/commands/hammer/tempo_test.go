@@ -122,7 +122,7 @@ func (c outvoted) Record(ctx context.Context, rec *history.Recorder) error {
 	for second := range time.Duration(6) {
 		time.AfterFunc(second*time.Second+1, func() {
 			for n := range c.servers {
-				_, _ = c.Command(ctx, fmt.Sprint("n", n+1), "SET", "counter", "nobody", "NX", "PX", 900)
+				_, _ = c.Command(ctx, fmt.Sprint("n", n+1), "SET", "counter", "nobody", "NX", "PX", 3500)
 			}
 		})
 	}
@@ -134,7 +134,7 @@ func TestAnOutageWithoutAFaultIsShown(t *testing.T) {
 	o := options(6*time.Second, noFaults, "single")
 	o.Guards, o.Work = []string{"none"}, "0s"
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return outvoted{c, 1} })
-	if outage := c.result.Locks()[0].Outage(); outage < 800*time.Millisecond {
+	if outage := c.result.Locks()[0].Outage(); outage < 2*time.Second {
 		t.Errorf("the longest outage is %s:\n%s", outage, said(t, c))
 	}
 }

@@ -33,13 +33,28 @@ func stalled(t *testing.T, row, lock string, tries int) (*trial, []*results.Asse
 			if err != nil {
 				t.Fatal(err)
 			}
-			for at := time.Duration(0); at < 20*time.Second; at += 500 * time.Millisecond {
-				h.Events = append(h.Events, history.Event{Kind: history.Stall, T: at, Value: int64(400 * time.Millisecond)})
-			}
+			addStalls(h, "", 500*time.Millisecond, 400*time.Millisecond)
 			*x = try{Assessment: x.Assessment, of: x.of}
 			c.judge(x, h)
 		}
 	})
+}
+
+// addStalls puts stalls in the place of some vain acquires, so that the history stays well-formed.
+func addStalls(h *history.History, node string, every, length time.Duration) {
+	var next time.Duration
+	calls := map[int64]*history.Event{}
+	for i := range h.Events {
+		switch e := &h.Events[i]; {
+		case e.Kind == history.Call:
+			calls[e.Op] = e
+		case e.Kind == history.Return && e.Do == history.Acquire && e.Result != history.OK && e.T >= next:
+			next = e.T + every
+			for _, e := range []*history.Event{calls[e.Op], e} {
+				*e = history.Event{Seq: e.Seq, T: e.T, Kind: history.Stall, Node: node, Value: int64(length)}
+			}
+		}
+	}
 }
 
 func TestDisturbedOutageIsRepeated(t *testing.T) {
@@ -202,9 +217,7 @@ func TestPostgresDoesNotDisturbItself(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for at := time.Duration(0); at < 10*time.Second; at += 200 * time.Millisecond {
-			h.Events = append(h.Events, history.Event{Kind: history.Stall, Node: c.waiter, T: at, Value: int64(80 * time.Millisecond)})
-		}
+		addStalls(h, c.waiter, 200*time.Millisecond, 80*time.Millisecond)
 		x := &try{Assessment: a}
 		planned(t, result.Defaults(), scenario.Local, "dies", c.lock).cells[0].judgeTraffic(x, h)
 		if x.busy != c.busy {
