@@ -69,11 +69,6 @@ func (s *spans[T]) last(from, to int64) (none T) {
 	return none
 }
 
-// firstAfter returns the index of the first thing that ends after a position.
-func (s *spans[T]) firstAfter(p int64) int {
-	return sort.Search(len(s.all), func(i int) bool { return s.all[i].reach > p })
-}
-
 // byHost has spans for each host.
 type byHost[T any] map[string]*spans[T]
 
@@ -96,11 +91,6 @@ func (r *Run) indexOps() {
 	for _, l := range r.Locks {
 		for _, o := range l.Acquires {
 			r.addOp(&l.acquires, o.Call.Host, o)
-			var answer int64
-			if o.Ret != nil {
-				answer = Pos(o.Ret)
-			}
-			l.answered.add(o, Pos(o.Call), answer)
 		}
 	}
 	for _, o := range r.Ops {

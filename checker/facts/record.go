@@ -112,7 +112,6 @@ type Lock struct {
 	Resource *Resource
 
 	acquires, releases byHost[*Op] // only the releases that succeeded
-	answered           spans[*Op]  // like Acquires; one without an answer ends at 0
 }
 
 // New indexes a history. It fails with a *MalformedError.
