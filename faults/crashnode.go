@@ -9,21 +9,21 @@ import (
 var crashNode = Kind{
 	Name: "crash-node", Noun: "a crashed server", About: "kills a lock server with SIGKILL and starts it again at the end",
 	Effects: []string{history.EndsNode, history.LosesState},
-	Nodes:   true, Heals: true,
+	Nodes:   true, Heals: true, Keys: []string{"silent"},
 	Changes: "process",
 	holds:   restartChanges,
-	make:    func(c Controls, s Spec, _ string) Fault { return &crashedNode{c, s.Nodes} },
+	make:    func(c Controls, s Spec, id string) Fault { return &crashedNode{s.Nodes, newDeath(c, s, id)} },
 }
 
 type crashedNode struct {
-	c     Controls
 	nodes []string
+	death *death
 }
 
 func (f *crashedNode) Start(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) { return f.c.CrashNode(ctx, n) })
+	return f.death.begin(ctx, f.nodes, f.death.c.CrashNode)
 }
 
 func (f *crashedNode) Heal(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) { return f.c.StartNode(ctx, n) })
+	return f.death.end(ctx, f.nodes)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/internal/cluster"
@@ -25,7 +26,7 @@ var failover = Kind{
 	Name: "failover", Noun: "a failover",
 	Effects: []string{history.ReplacesMaster},
 	About:   "makes a replica the master (how: kill, command, drain, handover or isolate); at the end the old master returns as a replica. Behind one address: dropped, demoted, silent or two-primaries",
-	Hosts:   true, NoHostsByDefault: true, Heals: true, Failovers: true, Keys: []string{"how"},
+	Hosts:   true, NoHostsByDefault: true, Heals: true, Failovers: true, Keys: []string{"how", "silent"},
 	check:   checkFailover,
 	Changes: "role",
 	make:    newFailover,
@@ -36,6 +37,8 @@ func checkFailover(s Spec) error {
 	switch {
 	case !slices.Contains(ways, s.How):
 		return &KeyError{"how", fmt.Sprintf("%q%s", s.How, nearest.Instead(s.How, ways))}
+	case s.Silent && s.How != howKill && s.How != howIsolate:
+		return &KeyError{"silent", fmt.Sprintf("how: %s is neither a death nor a cut: remove silent, or use how: kill or isolate", s.How)}
 	case len(s.Hosts) > 0 && s.How != howIsolate && !s.MovesAddress():
 		return &KeyError{"hosts", fmt.Sprintf("hosts are the hosts that stay with an isolated master: remove them, or use how: isolate instead of %s", s.How)}
 	}
@@ -48,6 +51,7 @@ type failedOver struct {
 	id   string
 
 	oldMaster string
+	death     *death
 	cut       *links // links that howIsolate cuts
 	rejoined  string // proof that the old master has joined the group again
 }
@@ -67,7 +71,7 @@ func (f *failedOver) Start(ctx context.Context) (string, error) {
 	if !f.stopsMaster() {
 		defer f.spec.owner.release(process)
 	}
-	f.oldMaster = old
+	f.oldMaster, f.death = old, newDeath(f.c, f.spec, f.id)
 	if f.spec.How == howHandover {
 		return f.handOver(ctx, g)
 	}
@@ -92,11 +96,7 @@ func (f *failedOver) Start(ctx context.Context) (string, error) {
 func (f *failedOver) stopsMaster() bool { return f.spec.How == howKill || f.spec.How == howDrain }
 
 func (f *failedOver) kill(ctx context.Context) (string, error) {
-	proof, err := f.c.CrashNode(ctx, f.oldMaster)
-	if err == nil && proof == "" {
-		err = errNothing
-	}
-	return fmt.Sprintf("%s: %s", f.oldMaster, proof), err
+	return f.death.begin(ctx, []string{f.oldMaster}, f.c.CrashNode)
 }
 
 // holds are the properties of the old master that the fault reserves. No other fault may stop it
@@ -158,11 +158,7 @@ func (f *failedOver) cause(ctx context.Context) (string, error) {
 		return sentinel + " ran SENTINEL FAILOVER", err
 	}
 	f.cut = newPairLinks(f.c, f.spec, f.id, f.pairsToCut())
-	if err := f.cut.apply(ctx, cluster.Rule{Drop: true, Direction: cluster.Both}); err != nil {
-		return "", err
-	}
-	proof, err := f.cut.proveSilence(ctx)
-	f.cut.mark() // data sent before the cut has arrived by now
+	proof, err := f.cut.sever(ctx, cluster.Both)
 	return fmt.Sprintf("%s is cut off: %s", f.oldMaster, proof), err
 }
 
@@ -208,11 +204,8 @@ func (f *failedOver) Heal(ctx context.Context) (string, error) {
 func (f *failedOver) undo(ctx context.Context) (string, error) {
 	switch {
 	case f.stopsMaster():
-		up, err := f.c.StartNode(ctx, f.oldMaster)
-		if err == nil && up == "" {
-			err = errNothing
-		}
-		return up, err
+		up, err := f.death.end(ctx, []string{f.oldMaster})
+		return strings.TrimPrefix(up, f.oldMaster+": "), err
 	case f.cut != nil:
 		n := f.cut.since()
 		if err := f.cut.lift(ctx); err != nil {
@@ -221,7 +214,7 @@ func (f *failedOver) undo(ctx context.Context) (string, error) {
 		if crossed := n.RequestBytes + n.ReplyBytes; crossed > 0 {
 			return "", fmt.Errorf("%d bytes crossed the cut links", crossed)
 		}
-		return fmt.Sprintf("%d bytes were lost on cut links, none crossed", n.DroppedBytes), nil
+		return f.cut.losses(n) + " on cut links, none crossed", nil
 	}
 	return "nothing to undo", nil
 }

@@ -61,6 +61,9 @@ type Spec struct {
 	Down locks.Duration `yaml:"down,omitempty"`
 	// With restart-node: a Redis or a member of etcd comes back without its disk.
 	Empty bool `yaml:"empty,omitempty"`
+	// Makes a death or a cut [silent](faults.md#silence), as on a real network: dials time out, and no close crosses.
+	// For crash-node, restart-node, power-loss, partition, and a failover with `how: kill` or `isolate`.
+	Silent bool `yaml:"silent,omitempty"`
 	// With the fault toxic: latency, bandwidth, slicer, slow_close, timeout, limit_data or reset_peer.
 	Type string `yaml:"type,omitempty"`
 	// With the fault toxic: upstream for requests, or downstream for replies (the default).

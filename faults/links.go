@@ -1,14 +1,18 @@
 package faults
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"lockchaos/internal/cluster"
+	"lockchaos/internal/history"
 )
 
 // links are the links that a fault acts on: from every given host to every given node.
@@ -20,12 +24,15 @@ type links struct {
 	// optional means that the fault may end without an answer to a PING. The history then records
 	// the missing answer in place of a proof.
 	optional bool
+	// silent means that a cut acts on packets. hosts are the near ends whose dials must then time out.
+	silent bool
+	hosts  []string
 	// before has the counts at the last call of mark.
 	before []cluster.Counts
 }
 
 func newLinks(c Controls, s Spec, id string) *links {
-	l := &links{id: id, effectOwner: s.owner, optional: s.Optional}
+	l := &links{id: id, effectOwner: s.owner, optional: s.Optional, silent: s.Silent, hosts: s.members.hosts}
 	for _, h := range s.Hosts {
 		for _, n := range s.Nodes {
 			if h == n { // a node may be in both lists
@@ -40,7 +47,7 @@ func newLinks(c Controls, s Spec, id string) *links {
 
 // newPairLinks returns the links between the given pairs of hosts and nodes.
 func newPairLinks(c Controls, s Spec, id string, ways [][2]string) *links {
-	l := &links{id: id, effectOwner: s.owner}
+	l := &links{id: id, effectOwner: s.owner, silent: s.Silent, hosts: s.members.hosts}
 	for _, w := range ways {
 		l.names = append(l.names, w[0]+">"+w[1])
 		l.links = append(l.links, c.Link(w[0], w[1]))
@@ -65,6 +72,24 @@ func (l *links) apply(ctx context.Context, r cluster.Rule) error {
 		l.effectOwner.add(cut, 0, l.names...)
 	}
 	return l.all(func(link cluster.Link) error { return link.Apply(ctx, l.id, r) })
+}
+
+// sever cuts the links, and proves it.
+func (l *links) sever(ctx context.Context, dir cluster.Direction) (string, error) {
+	if err := l.apply(ctx, cluster.Rule{Drop: !l.silent, Silent: l.silent, Direction: dir}); err != nil {
+		return "", err
+	}
+	proof, err := l.proveSilence(ctx)
+	l.mark() // data sent before the cut has arrived by now
+	return proof, err
+}
+
+// losses says what a cut has done to the data.
+func (l *links) losses(n cluster.Counts) string {
+	if l.silent {
+		return "all bytes waited"
+	}
+	return fmt.Sprintf("%d bytes were lost", n.DroppedBytes)
 }
 
 // mark saves the current counts. since returns the difference to them.
@@ -103,30 +128,58 @@ const (
 	answerLimit = 2 * time.Second
 )
 
-// proveSilence checks that no link answers a PING. The probes run concurrently.
+// proveSilence checks that no link answers a PING. If the links are silent, a host's dial gets no answer either. The
+// probes run concurrently.
 func (l *links) proveSilence(ctx context.Context) (string, error) {
 	errs := make([]error, len(l.links)) // by link, so that the same error comes first each time
+	var dials, accepting atomic.Int32
 	var probes sync.WaitGroup
 	for i, link := range l.links {
 		probes.Go(func() {
 			pctx, cancel := context.WithTimeout(ctx, silenceTime)
 			defer cancel()
-			_, err := link.Probe(pctx)
-			switch {
-			case err == nil:
+			var answered bool
+			var err error
+			near, _, _ := strings.Cut(l.names[i], ">")
+			knocks := l.silent && slices.Contains(l.hosts, near)
+			if knocks {
+				dials.Add(1)
+				answered, err = knock(pctx, link)
+			}
+			if errors.Is(err, errors.ErrUnsupported) {
+				accepting.Add(1)
+				knocks, err = false, nil
+			}
+			if !knocks {
+				_, unanswered := link.Probe(pctx)
+				answered = unanswered == nil
+			}
+			if answered {
 				errs[i] = fmt.Errorf("link %s still answers", l.names[i])
-			case ctx.Err() != nil: // ctx has ended, so the silence proves nothing
-				errs[i] = fmt.Errorf("link %s: %w", l.names[i], ctx.Err())
+			} else if err = cmp.Or(ctx.Err(), err); err != nil { // if ctx has ended, the silence proves nothing
+				errs[i] = fmt.Errorf("link %s: %w", l.names[i], err)
 			}
 		})
 	}
 	probes.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return "", err
-		}
+	if err := cmp.Or(errs...); err != nil {
+		return "", err
 	}
-	return fmt.Sprintf("no answer to a PING within %s on %d link(s)", silenceTime, len(l.links)), nil
+	pings := fmt.Sprintf("no answer to a PING within %s on %d link(s)", silenceTime, len(l.links))
+	switch {
+	case accepting.Load() > 0:
+		return pings + ", " + history.NotSilent, nil
+	case dials.Load() > 0:
+		return fmt.Sprintf("a dial timed out after %s on %d link(s)", silenceTime, dials.Load()), nil
+	}
+	return pings, nil
+}
+
+func knock(ctx context.Context, link cluster.Link) (answered bool, err error) {
+	if k, ok := link.(cluster.Knocker); ok {
+		return k.Knock(ctx)
+	}
+	return false, errors.New("this link cannot be silent")
 }
 
 // proveAnswers checks that each link answers a PING. The proof is the text in words, followed by the

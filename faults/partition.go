@@ -12,7 +12,7 @@ import (
 var partition = Kind{
 	Name: "partition", Noun: "a network cut", About: "drops everything that is sent over the links",
 	Effects: []string{history.CutsLinks},
-	Hosts:   true, Nodes: true, Heals: true, Keys: []string{"direction", "how"}, draw: drawDirection,
+	Hosts:   true, Nodes: true, Heals: true, Keys: []string{"direction", "how", "silent"}, draw: drawDirection,
 	check: checkSplit,
 	make: func(c Controls, s Spec, id string) Fault {
 		if s.How != howSplit {
@@ -30,6 +30,8 @@ const howSplit = "split"
 
 func checkSplit(s Spec) error {
 	switch {
+	case s.Silent && s.Direction != "" && s.Direction != string(cluster.Both):
+		return &KeyError{"direction", "a silent cut has both directions: remove direction or silent"}
 	case s.How == "":
 	case s.How != howSplit:
 		return &KeyError{"how", fmt.Sprintf("%q, expected %s", s.How, howSplit)}
@@ -71,12 +73,7 @@ type partitioned struct {
 }
 
 func (f *partitioned) Start(ctx context.Context) (string, error) {
-	if err := f.apply(ctx, cluster.Rule{Drop: true, Direction: f.dir}); err != nil {
-		return "", err
-	}
-	proof, err := f.proveSilence(ctx)
-	f.mark() // data sent before the cut has arrived by now
-	return proof, err
+	return f.sever(ctx, f.dir)
 }
 
 // Heal lifts the cut. It fails if any byte has crossed in a cut direction.
@@ -95,5 +92,5 @@ func (f *partitioned) Heal(ctx context.Context) (string, error) {
 	if crossed > 0 {
 		return "", fmt.Errorf("%d bytes crossed the cut links", crossed)
 	}
-	return f.proveAnswers(ctx, fmt.Sprintf("%d bytes were lost, none crossed; PING answered again in", n.DroppedBytes))
+	return f.proveAnswers(ctx, f.losses(n)+", none crossed; PING answered again in")
 }

@@ -12,12 +12,12 @@ import (
 var powerLoss = Kind{
 	Name: "power-loss", Noun: "a power loss", About: "cuts the power of a lock server at the end: writes since the start that were not synced are lost",
 	Effects: []string{history.EndsNode, history.LosesState}, AtEnd: true,
-	Nodes: true, Data: true, Heals: true, check: checkPower, draw: drawPower,
+	Nodes: true, Data: true, Heals: true, Keys: []string{"silent"}, check: checkPower, draw: drawPower,
 	Changes: "process and files",
 	needs:   []property{speed}, // the server must answer in time
 	// A server that syncs once a second uses its own clock for that, so no other fault may change it.
 	holds: []property{process, memory, writable, clockSpeed, clockTime},
-	make:  func(c Controls, s Spec, _ string) Fault { return &lostPower{c, s.Nodes, s.owner} },
+	make:  func(c Controls, s Spec, id string) Fault { return &lostPower{c, s.Nodes, s.owner, newDeath(c, s, id)} },
 }
 
 // With persistence everysec, the fault starts right after an fsync of the server. The next fsync
@@ -49,6 +49,7 @@ type lostPower struct {
 	c           Controls
 	nodes       []string
 	effectOwner *effectOwner
+	death       *death
 }
 
 func (f *lostPower) Start(ctx context.Context) (string, error) {
@@ -59,9 +60,9 @@ func (f *lostPower) Start(ctx context.Context) (string, error) {
 // Prove cuts the power.
 func (f *lostPower) Prove(ctx context.Context) (string, error) {
 	f.effectOwner.add(down, 0, f.nodes...)
-	return each(f.nodes, func(n string) (string, error) { return f.c.CutPower(ctx, n) })
+	return f.death.begin(ctx, f.nodes, f.c.CutPower)
 }
 
 func (f *lostPower) Heal(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) { return f.c.StartNode(ctx, n) })
+	return f.death.end(ctx, f.nodes)
 }

@@ -12,15 +12,15 @@ import (
 var restartNode = Kind{
 	Name: "restart-node", Noun: "a restarted server", About: "kills a lock server with SIGKILL and starts it again, at once or after the time down",
 	Effects: []string{history.EndsNode, history.LosesState},
-	Nodes:   true, Keys: []string{"down", "empty"}, check: checkDown,
+	Nodes:   true, Keys: []string{"down", "empty", "silent"}, check: checkDown,
 	Changes: "process",
 	holds:   restartChanges,
-	make: func(c Controls, s Spec, _ string) Fault {
+	make: func(c Controls, s Spec, id string) Fault {
 		if s.Empty {
 			c = losingDisks{c}
 		}
 		if s.Down > 0 { // the schedule starts it again later, while the run goes on
-			return &crashedNode{c, s.Nodes}
+			return &crashedNode{s.Nodes, newDeath(c, s, id)}
 		}
 		return &restartedNode{c, s.Nodes}
 	},
@@ -29,6 +29,9 @@ var restartNode = Kind{
 func checkDown(s Spec) error {
 	if s.Down < 0 || s.Most > 0 && s.Down > s.Most {
 		return &KeyError{"down", fmt.Sprintf("%s, expected above 0, at most %s", s.Down, s.Most)}
+	}
+	if s.Silent && s.Down == 0 {
+		return &KeyError{"silent", "a server that is back at once is never silent: add down, or remove silent"}
 	}
 	return nil
 }

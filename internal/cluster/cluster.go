@@ -280,6 +280,18 @@ type Rule struct {
 	Commands []string
 	// Once limits a rule with Commands to the first command that matches.
 	Once bool
+	// Silent makes a rule act on packets, as a real network does. It needs the direction Both and no Commands.
+	// While the rule applies:
+	//   - A dial gets no answer. It succeeds with its first retransmission after Lift, unless it has timed out.
+	//     A link between two nodes may accept the connection instead, which then follows the rule.
+	//   - No data, acknowledgement, keepalive, close or reset crosses, in either direction.
+	//
+	// Without Drop, the rule is a cut. After Lift, each connection goes on with all its data, in order. The data of
+	// the near end arrives with its next retransmission, even if that end has closed the connection meanwhile.
+	//
+	// With Drop, the machine at one end has died. Each connection that was open during the rule is lost with its
+	// data. After Lift, it stays quiet until it sends a packet, and this packet gets a reset.
+	Silent bool `json:",omitempty"`
 }
 
 var scriptCall = regexp.MustCompile(`(?i)redis\.p?call\(\s*["'](\w+)`)
@@ -309,6 +321,13 @@ type Link interface {
 	// returns the round-trip time.
 	Probe(ctx context.Context) (time.Duration, error)
 	Counts() Counts
+}
+
+// Knocker is a Link that can prove the silence of a Rule.
+type Knocker interface {
+	// Knock dials, and sends nothing. It reports whether the dial was accepted or refused before ctx ended.
+	// It returns errors.ErrUnsupported if this system cannot keep a dial from being answered.
+	Knock(ctx context.Context) (answered bool, err error)
 }
 
 // Counts are the totals of a link since its start, without probes.

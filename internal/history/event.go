@@ -174,6 +174,8 @@ type FaultStep struct {
 	Step string `json:"step"`
 	// How is the method, if this kind of fault has several.
 	How string `json:"how,omitempty"`
+	// Silent means that a death or a cut answers no packet. Messages of a silent cut arrive after its end.
+	Silent bool `json:"silent,omitempty"`
 	// Effects lists what the fault does from this step on, for example StopsHost.
 	Effects []string `json:"effects,omitempty"`
 	// Targets lists what the fault acts on: hosts, nodes, or links such as "w1>n3".
@@ -190,6 +192,9 @@ type FaultStep struct {
 	Try   int    `json:"try,omitempty"`
 	Watch bool   `json:"watch,omitempty"`
 }
+
+// NotSilent ends the proof of a silent fault on a system that cannot drop packets without root.
+const NotSilent = "but this system still accepts dials"
 
 // OnlyReply is the How of the step heal if a delay has held back one reply, and the host has sent nothing
 // meanwhile.
