@@ -8,6 +8,7 @@ package cluster
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -147,6 +148,13 @@ type HostSpec struct {
 	Settings map[string]any
 	// Clock is set if faults will change the host's clock.
 	Clock bool
+	// Sentinel is the only Sentinel whose address the host gets. If it is empty, the host gets all.
+	Sentinel string `json:",omitempty"`
+}
+
+// StartsWith reports whether a host gets the address of a Sentinel.
+func (s Spec) StartsWith(host, sentinel string) bool {
+	return !slices.ContainsFunc(s.Hosts, func(h HostSpec) bool { return h.Name == host && h.Sentinel != "" && h.Sentinel != sentinel })
 }
 
 // Cluster is a running cluster. Close stops everything that the cluster started.

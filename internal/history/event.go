@@ -258,7 +258,7 @@ type Header struct {
 }
 
 // NewestModel is the Header.Model of new simulated runs.
-const NewestModel = 2
+const NewestModel = 3
 
 // Phases counts acquires before, during and after the faults.
 type Phases struct {

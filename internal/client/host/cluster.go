@@ -34,6 +34,7 @@ func dialCluster(c ClusterInit, password string, o locks.Options) *redis.Cluster
 		ContextTimeoutEnabled:      node.ContextTimeoutEnabled,
 		ReadTimeout:                node.ReadTimeout,
 		MaxRetries:                 node.MaxRetries,
+		PoolSize:                   node.PoolSize / 2, // the default of a cluster client
 		// The policies matter only for keys in several slots. With them, each command first waits
 		// for COMMAND at a random node until one such call has succeeded.
 		DisableRoutingPolicies:   true,

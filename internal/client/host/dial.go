@@ -39,7 +39,7 @@ func Options(addr, password string, o locks.Options) *redis.Options {
 		ContextTimeoutEnabled: o.ContextTimeout || o.Breaker,
 		ReadTimeout:           o.ReadTimeout.D(),
 		MaxRetries:            o.MaxRetries,
-		PoolSize:              20, // the default for two processors, although a host uses only one
+		PoolSize:              o.PoolSize(),
 		// Only cloud services announce planned maintenance. No server here does.
 		MaintNotificationsConfig: &maintnotifications.Config{Mode: maintnotifications.ModeDisabled},
 	}

@@ -31,6 +31,7 @@ func MasterOptions(s SentinelInit, password string, o locks.Options) *redis.Fail
 		ContextTimeoutEnabled: o.ContextTimeout,
 		ReadTimeout:           o.ReadTimeout.D(),
 		MaxRetries:            o.MaxRetries,
+		PoolSize:              o.PoolSize(),
 	}
 }
 

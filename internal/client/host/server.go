@@ -228,6 +228,7 @@ func (s *Server) start(ctx context.Context, init *Init) error {
 		return badRequest("init was sent twice")
 	}
 	s.init, s.system, s.opts = init, system, opts
+	opts.Cores = init.Cores
 	if system.Service != "" { // the library of this system connects to the nodes by itself
 		return nil
 	}

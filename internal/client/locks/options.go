@@ -2,6 +2,7 @@ package locks
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -72,7 +73,17 @@ type Options struct {
 	// For PostgreSQL: adds a standby server, n2. It is promoted when it cannot reach the primary, n1, for the time in
 	// `nodes.down_after`.
 	Standby bool `json:"standby,omitempty" yaml:"standby,omitempty"`
+
+	// Cores is the number of processor cores that a worker is assumed to have. It comes from the scenario.
+	Cores int `json:"-" yaml:"-"`
 }
+
+// DefaultCores and MostCores are the default and the maximum of Options.Cores.
+const DefaultCores, MostCores = 8, 1024
+
+// PoolSize is the default of go-redis on a machine with these cores. A client stays with a dead server until that
+// many dials have failed.
+func (o Options) PoolSize() int { return 10 * cmp.Or(o.Cores, DefaultCores) }
 
 // maxTimeout is the maximum of timeout_factor.
 const maxTimeout = 100

@@ -108,7 +108,7 @@ var fullRedsync = func() locks.Options {
 }()
 
 func TestOptionsSetAndMap(t *testing.T) {
-	if v := reflect.ValueOf(full); len(full.Set()) != v.NumField() {
+	if v := reflect.ValueOf(full); len(full.Set()) != v.NumField()-1 { // Cores is no option
 		t.Errorf("%v are set, the type has %d", full.Set(), v.NumField())
 	}
 	if got := strings.Join(full.Set(), " "); got != "tries retry_delay drift_factor timeout_factor fail_fast clean_up breaker set_nx_on_extend token clock_ahead wait wait_timeout wait_checked wait_on_extend acquire_timeout context_timeout read_timeout max_retries request_timeout keepalive standby" {

@@ -95,7 +95,7 @@ func (c *Cluster) sentinelInit(name string) *host.SentinelInit {
 		if n.Announced.IsValid() {
 			s.Addresses[n.Announced.String()] = link
 		}
-		if n.Role == cluster.RoleSentinel {
+		if n.Role == cluster.RoleSentinel && c.spec.StartsWith(name, n.Name) {
 			s.Sentinels = append(s.Sentinels, link)
 		}
 	}

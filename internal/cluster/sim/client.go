@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"strings"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -35,13 +34,13 @@ func (l *link) backoff() time.Duration {
 // newClient returns a go-redis client whose connections use a link. simple means that the thin
 // client knows all its commands.
 func (l *link) newClient(p *process, o *redis.Options, simple bool) *redis.Client {
+	d := &dialer{link: l, process: p, poolSize: o.PoolSize}
 	o.Protocol, o.DisableIdentity, o.PoolSize, o.PipelinePoolSize = 2, true, poolSize, -1
 	o.ReadBufferSize, o.WriteBufferSize = bufferSize, bufferSize
 	o.MinRetryBackoff = l.backoff()
 	o.MaxRetryBackoff = o.MinRetryBackoff
 	o.Addr = "127.0.0.1:0" // a lock may copy the address, and a name would cause a DNS query
 	o.Dialer = func(context.Context, string, string) (net.Conn, error) { return l.dial(p), nil }
-	d := &dialer{link: l, process: p}
 	o.OnConnect = func(ctx context.Context, _ *redis.Conn) error { // unlike a Dialer, it gets the context of the command
 		l.c.mu.Lock()
 		defer l.c.mu.Unlock()
@@ -59,30 +58,6 @@ func (l *link) newClient(p *process, o *redis.Options, simple bool) *redis.Clien
 		client.AddHook(&thin{dialer: d, options: client.Options()})
 	}
 	return client
-}
-
-// newMasterClient returns the failover client of go-redis.
-func (c *Cluster) newMasterClient(p *process, o *redis.FailoverOptions) *redis.Client {
-	h := hook{link: c.link(p.name, c.group.sentinels[0]), process: p, search: &masterSearch{turn: make(chan struct{}, 1)}}
-	o.Protocol, o.DisableIdentity, o.PoolSize, o.PipelinePoolSize = 2, true, poolSize, -1
-	o.ReadBufferSize, o.WriteBufferSize = bufferSize, bufferSize
-	o.MinRetryBackoff = h.link.backoff()
-	o.MaxRetryBackoff = o.MinRetryBackoff
-	o.Dialer = func(_ context.Context, _, addr string) (net.Conn, error) {
-		name, _, _ := strings.Cut(addr, ":")
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		l := c.link(p.name, name)
-		if l.server.down {
-			return nil, errRefused
-		}
-		k := l.newConn(p)
-		if l.server.monitor != nil {
-			k.pooled, k.search = true, h.search
-		}
-		return k, nil
-	}
-	return c.adopt(redis.NewFailoverClient(o), h)
 }
 
 // adopt adds the hook to a client, and lets Close close the client.
@@ -127,14 +102,14 @@ type hook struct {
 
 func (h hook) DialHook(next redis.DialHook) redis.DialHook {
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		if h.search == nil {
-			k := h.link.dial(h.process)
-			k.pooled, k.direct = true, h.link.host == ""
-			return k, nil
+		if h.search != nil {
+			ctx, end := h.search.beginDial(ctx)
+			defer end()
+			return next(ctx, network, addr)
 		}
-		defer h.search.begin()()
-		time.Sleep(h.link.timers.Align(1)) // the last search may have ended at this instant
-		return next(ctx, network, addr)
+		k := h.link.dial(h.process)
+		k.pooled, k.direct = true, h.link.host == ""
+		return k, nil
 	}
 }
 
@@ -155,6 +130,9 @@ func (h hook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessP
 
 func (h hook) run(ctx context.Context, command func() error) error {
 	number := h.link.number()
+	if h.search != nil {
+		defer h.search.admit(number)()
+	}
 	_ = h.process.pass(h.link.timers, number) // if the host was killed, the command fails
 	began := time.Now()
 	err := command()

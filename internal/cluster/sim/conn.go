@@ -16,10 +16,12 @@ import (
 
 // Errors of a connection. Their texts are the same on every system, because histories contain them.
 var (
-	errRefused = netError("dial", errors.New("connection refused"))
-	errReset   = netError("read", errors.New("connection reset by peer"))
-	errTimeout = netError("read", os.ErrDeadlineExceeded)
-	errClosed  = netError("read", net.ErrClosed)
+	errRefused        = netError("dial", errors.New("connection refused"))
+	errDialTimeout    = netError("dial", os.ErrDeadlineExceeded)
+	errUnacknowledged = netError("read", errors.New("connection timed out"))
+	errReset          = netError("read", errors.New("connection reset by peer"))
+	errTimeout        = netError("read", os.ErrDeadlineExceeded)
+	errClosed         = netError("read", net.ErrClosed)
 )
 
 func netError(op string, err error) error {
@@ -136,8 +138,8 @@ func setupReply(m *message) any {
 		return noderesp.Error("ERR unknown command 'HELLO'")
 	case m.is("CLIENT") && (with("SETINFO") || with("SETNAME")), m.is("SELECT") && with("0"):
 		return noderesp.Status("OK")
-	case m.is("SENTINEL") && with("SENTINELS"): // each host already knows all Sentinels
-		return []any{}
+	case m.is("SENTINEL") && with("SENTINELS") && m.link.server.monitor != nil:
+		return m.link.server.monitor.listOthers()
 	}
 	return nil
 }

@@ -64,7 +64,7 @@ func (c *Cluster) ResumeNode(_ context.Context, name string) (string, error) {
 		}
 		s.paused = false
 		if r := s.replication; r != nil {
-			r.woke = r.countsLate
+			r.woke = true
 		}
 		c.catchUp(s)
 		for _, do := range s.deferred {
@@ -92,7 +92,9 @@ func (c *Cluster) kill(name string, end func(*server) (proof string, err error))
 		s.down, s.paused = true, false
 		s.draining = false
 		for _, m := range s.queue {
-			m.failSoon(io.EOF)
+			if !m.link.isSilent() {
+				m.failSoon(io.EOF)
+			}
 		}
 		s.queue, s.deferred, s.busyUntil = nil, nil, time.Time{}
 		s.crashes++

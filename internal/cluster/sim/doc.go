@@ -14,8 +14,10 @@
 // A lock library gets the real go-redis. To keep runs repeatable, it differs in three ways:
 //
 //   - All retries of one client wait for the same time.
-//   - Its pool never makes a command wait. A dialer stands in for the way in which the pool gives up.
+//   - Its pool never makes a command wait. For a single node, a dialer stands in for the way in which the pool gives up.
 //   - If an idle connection to the master of a Sentinel group has broken, this costs one retry.
+//
+// A silent link swallows packets. Dials then time out, and streams retransmit as TCP does.
 //
 // Sweeps use a thin client for redsync, the lock single and the resource. It gives the same histories.
 //

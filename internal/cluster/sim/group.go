@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/internal/client/host"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/sim/draws"
 )
@@ -18,11 +19,12 @@ type group struct {
 	sentinels  []string
 	prefer     string // the replica that Sentinels prefer
 	lastReplID int
+	searches   map[string]*draws.Stream // by host: the times of its searches for the master
 }
 
 // newGroup links the nodes and gives each its role. It returns nil if the cluster has no Sentinels.
 func newGroup(c *Cluster, draw func(...string) *draws.Stream) *group {
-	g := &group{c: c, nodes: c.lockNodes()}
+	g := &group{c: c, nodes: c.lockNodes(), searches: map[string]*draws.Stream{}}
 	for _, n := range c.spec.Nodes {
 		if n.Role == cluster.RoleSentinel {
 			g.sentinels = append(g.sentinels, n.Name)
@@ -50,8 +52,22 @@ func newGroup(c *Cluster, draw func(...string) *draws.Stream) *group {
 			s.replication = newReplication(g, s, n, draw("wait", n.Name))
 		}
 	}
-	g.tick(draw("tick"), 0)
+	for _, h := range c.spec.Hosts {
+		g.searches[h.Name] = draw("search", h.Name)
+	}
+	g.beat(draw("tick"), 200*time.Millisecond) // soon, so that each replica has a connection to reset
 	return g
+}
+
+// sentinelInit returns the addresses with which a host begins.
+func (g *group) sentinelInit(name string) *host.SentinelInit {
+	init := &host.SentinelInit{Master: cluster.Service}
+	for _, s := range g.sentinels {
+		if g.c.spec.StartsWith(name, s) {
+			init.Sentinels = append(init.Sentinels, address(s).String())
+		}
+	}
+	return init
 }
 
 // peers returns all nodes that send messages to each other.
@@ -60,21 +76,15 @@ func (g *group) peers() []string { return slices.Concat(g.nodes, g.sentinels) }
 // node returns the replication of a node that keeps locks.
 func (g *group) node(name string) *replication { return g.c.servers[name].replication }
 
-const (
-	tickPeriod = 200 * time.Millisecond
-	// ticksPerBeat is the number of ticks between two heartbeats of a lock node.
-	ticksPerBeat = int(time.Second / tickPeriod)
-)
-
-// tick does the periodic work of the nodes, until the cluster is closed.
-func (g *group) tick(timers *draws.Stream, n int) {
-	g.c.after(timers.Align(tickPeriod), func() {
+// beat sends the heartbeats of the lock nodes once a second, until the cluster is closed.
+func (g *group) beat(timers *draws.Stream, wait time.Duration) {
+	g.c.after(timers.Align(wait), func() {
 		for _, name := range g.nodes {
-			if s := g.c.servers[name]; s.runs() && n%ticksPerBeat == 0 {
+			if s := g.c.servers[name]; s.runs() {
 				s.replication.heartbeat()
 			}
 		}
-		g.tick(timers, n+1)
+		g.beat(timers, time.Second)
 	})
 }
 

@@ -58,7 +58,7 @@ func newWorld(t *testing.T, s cluster.Spec) *world {
 	for _, h := range s.Hosts {
 		p := w.newProcess(h.Name)
 		w.hosts[h.Name] = p
-		w.clients[h.Name] = w.newMasterClient(p, host.MasterOptions(host.SentinelInit{Master: cluster.Service, Sentinels: w.group.sentinels}, "", locks.Options{}))
+		w.clients[h.Name] = w.newMasterClient(p, host.MasterOptions(*w.group.sentinelInit(h.Name), "", locks.Options{}))
 	}
 	return w
 }

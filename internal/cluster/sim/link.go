@@ -85,7 +85,7 @@ func (l *link) judge(m *message, way cluster.Direction) verdict {
 		if r.Once && r.first != m {
 			continue
 		}
-		if r.Drop {
+		if r.Drop || r.Silent {
 			return drop
 		}
 		v = hold
@@ -115,6 +115,10 @@ func (l *link) travel(d *draws.Stream) time.Duration {
 func (l *link) enter(m *message, way cluster.Direction) bool {
 	size := m.size
 	l.used = l.used || !m.probe && m.stream == nil
+	if m.stream != nil && l.isSilent() { // only hosts have streams: between nodes, a silent link drops messages
+		m.stream.lose(m, way)
+		return false
+	}
 	switch l.judge(m, way) {
 	case hold:
 		l.held = append(l.held, &waiting{m, way})
@@ -134,6 +138,14 @@ func (l *link) enter(m *message, way cluster.Direction) bool {
 		l.counts.ReplyBytes += size
 	}
 	return true
+}
+
+func (l *link) send(m *message, way cluster.Direction) {
+	if way == cluster.Requests {
+		l.request(m)
+	} else {
+		l.respond(m)
+	}
 }
 
 // request sends a message to its node.
@@ -171,6 +183,9 @@ func (l *link) Apply(_ context.Context, id string, r cluster.Rule) error {
 		return fmt.Errorf("rule %s is already active", id)
 	}
 	l.rules = append(l.rules, rule{id: id, Rule: r})
+	for r.Silent && r.Drop && len(l.streams) > 0 {
+		l.streams[0].forget()
+	}
 	return nil
 }
 
@@ -192,11 +207,7 @@ func (l *link) Lift(_ context.Context, id string) error {
 		}
 	}
 	for _, w := range free {
-		if w.way == cluster.Requests {
-			l.request(w.m)
-		} else {
-			l.respond(w.m)
-		}
+		l.send(w.m, w.way)
 	}
 	for _, m := range lost {
 		m.failSoon(io.EOF)

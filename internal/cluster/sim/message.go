@@ -56,10 +56,13 @@ func (m *message) isOneOf(commands []string) bool {
 
 // arrive is called when the request has reached its node.
 func (m *message) arrive() {
-	if m.arrived = true; m.stream != nil {
-		m.stream.serve()
-	} else {
+	switch m.arrived = true; {
+	case m.stream == nil:
 		m.link.c.execute(m)
+	case m.stream.forgotten:
+		m.stream.reject(m)
+	default:
+		m.stream.serve()
 	}
 }
 

@@ -124,6 +124,14 @@ func (m *monitor) Switched(from, to string) {
 	}
 }
 
+// listOthers is the reply to SENTINEL SENTINELS.
+func (m *monitor) listOthers() (all []any) {
+	for _, name := range m.Others {
+		all = append(all, []any{"ip", name, "port", port})
+	}
+	return all
+}
+
 // answerCommand answers a SENTINEL command of an operator, a client or another Sentinel.
 func (m *monitor) answerCommand(args []string) any {
 	switch command := strings.ToLower(args[0]); {

@@ -14,8 +14,7 @@ import (
 
 // errKilled makes the library of a killed process end quickly, and keeps it from sending more
 // messages. A real killed process would never see an error.
-// Saved histories have this text, and a replay compares their bytes. So it leaves out the words of host.ErrEnded.
-var errKilled = fmt.Errorf("the host has ended: signal: killed%.0w", host.ErrEnded)
+var errKilled = fmt.Errorf("%w: signal: killed", host.ErrEnded)
 
 // process is a simulated host process that can be stopped and killed. Since it runs real code, it
 // can stop only at certain points, which are called gates: before and after each operation, and at

@@ -41,8 +41,8 @@ type replication struct {
 	acks    map[string]ack // the last ACK of each replica
 	waiters []*waiter
 	// woke is set from the end of a pause until the next heartbeat. Redis counts its good replicas only then, so it
-	// takes writes meanwhile. Only a scenario with max_lag has that (countsLate), so that saved runs without it still replay.
-	woke, countsLate bool
+	// takes writes meanwhile.
+	woke bool
 }
 
 // ack is the offset up to which a replica has received all writes, and the time of its report.
@@ -65,7 +65,6 @@ func maxLag(spec cluster.NodeSpec) time.Duration {
 
 func newReplication(g *group, s *server, spec cluster.NodeSpec, timers *draws.Stream) *replication {
 	r := &replication{g: g, s: s, timers: timers, minReplicas: spec.MinReplicas, maxLag: maxLag(spec), synced: true, acks: map[string]ack{}}
-	r.countsLate = spec.MaxLag > 0
 	r.forked, r.heard, r.syncDelay = fork{replID: noHistory}, time.Now(), syncDelayOf(spec)
 	s.node = node.New(node.Options{
 		Name: spec.Name, Seed: uint64(g.c.seed), Persistence: spec.Persistence,
@@ -111,11 +110,11 @@ func (r *replication) do(m *message) (answered bool) {
 	return true
 }
 
-// replicas returns the running replicas of this node.
+// replicas returns the replicas that this node believes to be running.
 func (r *replication) replicas() []*replication {
 	var all []*replication
 	for _, name := range r.g.nodes {
-		if to := r.g.node(name); !to.s.down && to.master == r.s.name {
+		if to := r.g.node(name); to.master == r.s.name && !r.g.c.link(name, r.s.name).isKnownDown(to.s) {
 			all = append(all, to)
 		}
 	}
@@ -273,7 +272,7 @@ func (r *replication) restart() {
 // linkUp reports whether a replica receives the writes of its master.
 func (r *replication) linkUp() bool {
 	m := r.g.node(r.master)
-	return r.synced && !m.s.down && m.master == "" && m.replID == r.replID
+	return r.synced && !r.g.c.link(r.s.name, r.master).isKnownDown(m.s) && m.master == "" && m.replID == r.replID
 }
 
 // heartbeat runs once a second. A master asks each replica how much it has received. A replica

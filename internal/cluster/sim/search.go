@@ -1,10 +1,50 @@
 package sim
 
 import (
+	"context"
+	"errors"
+	"net"
+	"strings"
+	"sync"
 	"sync/atomic"
+	"time"
 
+	"github.com/redis/go-redis/v9"
+
+	"lockchaos/internal/cluster/sim/draws"
 	"lockchaos/internal/cluster/sim/node/resp"
 )
+
+// mostCommands is the number of commands that a failover client has under way at most. The rest of its pool is for
+// dials that go on without a caller. So nothing waits for the pool, see poolSize.
+const mostCommands = 4
+
+// newMasterClient returns the failover client of go-redis. Its pools have their real size, because the failed dials to
+// a dead Sentinel decide when the client asks another one.
+func (c *Cluster) newMasterClient(p *process, o *redis.FailoverOptions) *redis.Client {
+	search := &masterSearch{timers: c.group.searches[p.name], turn: make(chan struct{}, 1), commands: make(chan struct{}, mostCommands)}
+	h := hook{link: c.link(p.name, c.group.sentinels[0]), process: p, search: search}
+	o.Protocol, o.DisableIdentity, o.PipelinePoolSize, o.MaxConcurrentDials = 2, true, -1, o.PoolSize-mostCommands
+	o.ReadBufferSize, o.WriteBufferSize = bufferSize, bufferSize
+	o.MinRetryBackoff = h.link.backoff()
+	o.MaxRetryBackoff = o.MinRetryBackoff
+	o.DialTimeout = -1 // beginDial and connect apply it, at instants of their own
+	o.Dialer = func(ctx context.Context, _, addr string) (net.Conn, error) {
+		name, _, _ := strings.Cut(addr, ":")
+		l := c.link(p.name, name)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if err := search.connect(ctx, l, p); err != nil {
+			return nil, err
+		}
+		k := l.newConn(p)
+		if l.server.monitor != nil {
+			k.pooled, k.search = true, search
+		}
+		return k, nil
+	}
+	return c.adopt(redis.NewFailoverClient(o), h)
+}
 
 // masterSearch guards the search of one go-redis client for its master. go-redis waits for Sentinels while it holds a
 // mutex, and inside a sync.Once. Virtual time would stop if a second goroutine waited for either:
@@ -13,17 +53,62 @@ import (
 //   - The messages of a subscription need it, so conn keeps them back during a search.
 //   - Each Sentinel that answers enters the Once, so only the first answer gets through.
 //
-// go-redis holds a mutex during only two other waits. A subscription connects under one, so a dial to a Sentinel and
+// go-redis holds a mutex during only two other waits. A subscription connects under one, so its dial and
 // setupReply take no time. NewScriptServerSHA loads its script under one, and no built-in lock uses it. redsync has no mutex.
 type masterSearch struct {
-	turn       chan struct{}
-	isAnswered atomic.Bool
+	timers         *draws.Stream
+	turn, commands chan struct{}
+	isAnswered     atomic.Bool
 }
 
 func (s *masterSearch) begin() (end func()) {
 	s.turn <- struct{}{}
 	s.isAnswered.Store(false)
 	return func() { <-s.turn }
+}
+
+// admit waits until the pool has room for a command.
+func (s *masterSearch) admit(number int64) (end func()) {
+	select {
+	case s.commands <- struct{}{}:
+	default:
+		s.commands <- struct{}{}
+		s.timers.InOrder(number)
+	}
+	return func() { <-s.commands }
+}
+
+// foundKey has the function that ends the search of a dial.
+type foundKey struct{}
+
+// beginDial begins one attempt to connect: go-redis asks for the master, and dials it. One timeout covers both steps.
+func (s *masterSearch) beginDial(ctx context.Context) (_ context.Context, end func()) {
+	// As on a real clock, this timeout ends just before the read timeout of the question.
+	ctx, cancel := context.WithTimeout(ctx, s.timers.Align(dialTimeout-time.Millisecond))
+	found := sync.OnceFunc(s.begin())
+	time.Sleep(s.timers.Align(1)) // the last search may have ended at this instant
+	return context.WithValue(ctx, foundKey{}, found), func() { found(); cancel() }
+}
+
+// connect is one dial of a failover client. The cluster's mutex is held.
+func (s *masterSearch) connect(ctx context.Context, l *link, p *process) error {
+	_, hasDeadline := ctx.Deadline()
+	if l.server.monitor == nil {
+		ctx.Value(foundKey{}).(func())()
+	} else if hasDeadline || ctx == context.TODO() { // a subscription: the pool of a Sentinel has neither context
+		return l.answersDial()
+	}
+	switch {
+	case ctx.Err() != nil:
+		return errDialTimeout
+	case !l.isSilent():
+		return l.answersDial()
+	}
+	err := p.awaitDial(ctx, func(done func(error)) { l.attempt(dialTimeout, done) })
+	if errors.Is(err, context.DeadlineExceeded) {
+		return errDialTimeout
+	}
+	return err
 }
 
 func (s *masterSearch) isUnderWay() bool { return len(s.turn) > 0 }

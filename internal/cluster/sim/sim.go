@@ -123,7 +123,7 @@ func (c *Cluster) StartHost(ctx context.Context, name string, init host.Init, ev
 		p.server.DialMaster = func(s host.SentinelInit, _ string, o locks.Options) *redis.Client {
 			return c.newMasterClient(p, host.MasterOptions(s, "", o))
 		}
-		init.Sentinel = &host.SentinelInit{Master: cluster.Service, Sentinels: c.group.sentinels}
+		init.Sentinel = c.group.sentinelInit(name)
 	}
 	c.mu.Lock()
 	c.hosts[name] = p

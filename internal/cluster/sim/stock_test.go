@@ -57,10 +57,10 @@ func (s story) newLock(t *testing.T, servers map[string]*redistest.Stock) func(c
 	var clients []*redis.Client
 	if s.lock == "sentinel" {
 		addresses := []string{servers["s1"].Addr, servers["s2"].Addr, servers["s3"].Addr}
-		clients = append(clients, redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "g", SentinelAddrs: addresses}))
+		clients = append(clients, redis.NewFailoverClient(&redis.FailoverOptions{MasterName: "g", SentinelAddrs: addresses, PoolSize: 20}))
 	} else {
 		for _, server := range servers {
-			clients = append(clients, redis.NewClient(&redis.Options{Addr: server.Addr}))
+			clients = append(clients, redis.NewClient(&redis.Options{Addr: server.Addr, PoolSize: 20}))
 		}
 	}
 	var pools []redsyncredis.Pool

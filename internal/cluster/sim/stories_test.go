@@ -2,16 +2,12 @@ package sim_test
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
-	"lockchaos/internal/cluster/sim/vtime"
-	"lockchaos/internal/engine/runner"
-	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -104,7 +100,7 @@ func (s story) scenario() string {
 	if s.minReplicas > 0 {
 		nodes = strings.Replace(nodes, "}", ", max_lag: 10}", 1)
 	}
-	text := fmt.Sprintf("lock: {system: %s, ttl: %s%s}\nnodes: %s\nhosts: %d\nguards: [none]\nexpect: {none: {outcome: any}}\ndeadline: 20m\n", s.lock, s.ttl(), lock, nodes, workers)
+	text := fmt.Sprintf("lock: {system: %s, ttl: %s%s}\nnodes: %s\nhosts: %d\ncores: 2\nguards: [none]\nexpect: {none: {outcome: any}}\ndeadline: 20m\n", s.lock, s.ttl(), lock, nodes, workers)
 	text += fmt.Sprintf("workload: {rounds: 1, for: %s, work: %s, rest: %s, retry: %[3]s}\nfaults:\n", s.length(), work, pause)
 	for _, x := range s.steps {
 		target := "nodes: [" + x.nodes + "]"
@@ -127,17 +123,9 @@ func longestGap(jobs []time.Duration, end time.Duration) float64 {
 
 // simulated returns the outages of some seeds, sorted.
 func (s story) simulated(t *testing.T, seeds int64) (outages []float64) {
-	parsed, err := scenario.Parse([]byte(s.scenario()), "story.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
 	for seed := range seeds {
-		r := runner.Run{World: scenario.Simulation, Scenario: parsed, Guard: "none", Seed: seed + 1, Keep: new(history.History)}
-		if err := r.DoIn(func(f func()) { vtime.Bubble(t, f) }, runner.Simulated, io.Discard); err != nil {
-			t.Fatal(err)
-		}
 		var jobs []time.Duration
-		for _, e := range r.Keep.Events {
+		for _, e := range simulate(t, s.scenario(), seed+1, false).Events {
 			if e.Kind == history.Return && e.Do == history.Write {
 				jobs = append(jobs, e.T)
 			}

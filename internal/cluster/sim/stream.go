@@ -21,6 +21,9 @@ type stream struct {
 	replies   []*message // sent replies that the client has not received
 	ended     bool       // the node's end is closed
 	err       error      // the reason why the client receives nothing more
+
+	forgotten                 bool       // the node's end is gone without a close
+	lostRequests, lostReplies []*message // wait for their retransmission
 }
 
 func newStream(k *conn) *stream {
@@ -49,7 +52,7 @@ func (s *stream) flush() {
 		l.counts.Connections++
 		s.handshake = newMessage(l, "HELLO")
 		s.request(s.handshake)
-	case s.handshake.over:
+	case s.handshake.over, s.forgotten:
 		for _, m := range s.unsent {
 			s.request(m)
 		}

@@ -68,7 +68,7 @@ func (t *thin) try(ctx context.Context, args []any) (reply any, retry bool, err 
 	defer t.link.c.mu.Unlock()
 	k, err := t.take(ctx)
 	if err != nil {
-		return nil, errors.Is(err, errRefused), err
+		return nil, errors.Is(err, errRefused) || errors.Is(err, errDialTimeout), err
 	}
 	k.pooled, k.thin, k.deadline = true, true, t.deadline(ctx)
 	m := newMessage(t.link, words(args)...)

@@ -174,7 +174,7 @@ func (l *activeRun) init() host.Init {
 	}
 	return host.Init{
 		System: s.Lock.System, TTLMS: float64(s.Lock.TTL.D()) / float64(time.Millisecond),
-		Discipline: discipline, Seed: l.Seed, Options: options,
+		Discipline: discipline, Seed: l.Seed, Options: options, Cores: s.Cores,
 		KeyPrefix: cluster.Key(l.cluster, ""),
 	}
 }

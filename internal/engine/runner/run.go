@@ -166,8 +166,8 @@ func (r Run) Spec() cluster.Spec {
 		s.Nodes[i].Clock = slices.Contains(clocks, s.Nodes[i].Name)
 		s.Nodes[i].OwnServer = slices.Contains(controlled, s.Nodes[i].Name)
 	}
-	for _, h := range r.Scenario.HostNames() {
-		s.Hosts = append(s.Hosts, cluster.HostSpec{Name: h, Command: r.Scenario.Lock.Command, Dir: r.Dir, Clock: r.setsClockOf(h)})
+	for i, h := range r.Scenario.HostNames() {
+		s.Hosts = append(s.Hosts, cluster.HostSpec{Name: h, Command: r.Scenario.Lock.Command, Dir: r.Dir, Clock: r.setsClockOf(h), Sentinel: r.Scenario.FirstSentinel(i)})
 	}
 	return s
 }

@@ -231,6 +231,8 @@ func (s *Scenario) validateNodes() *problem {
 		must(sys.Sentinels > 0 || !s.Nodes.StockTimers, "nodes.stock_timers", "only for Sentinels"),
 		must(sys.Sentinels > 0 || s.Nodes.FailoverTimeout == 0, "nodes.failover_timeout", "only for Sentinels"),
 		must(s.Nodes.FailoverTimeout == 0 || s.Nodes.FailoverTimeout.D() >= time.Millisecond, "nodes.failover_timeout", "%s, expected at least 1ms", s.Nodes.FailoverTimeout),
+		must(s.Cores >= 0 && s.Cores <= locks.MostCores, "cores", "%d, expected 1 to %d", s.Cores, locks.MostCores),
+		s.validateFirstSentinels(sys.Sentinels),
 		must(s.Model >= 0 && s.Model <= history.NewestModel, "model", "%d, expected 1 to %d", s.Model, history.NewestModel),
 		must(sys.OneAddress || !s.Nodes.NoWait, "nodes.no_wait", "only for servers behind one address: set lock.nodes to %s", LayoutManaged),
 		must(!sys.OneAddress || s.Nodes.DownAfter == 0, "nodes.down_after", "servers behind one address fail over only by the fault failover"),
@@ -246,4 +248,22 @@ func (s *Scenario) validatePrefer(replicas []string) *problem {
 		return nil
 	}
 	return oneOf("nodes.prefer", s.Nodes.Prefer, replicas)
+}
+
+// FirstSentinel returns the Sentinel to which a worker is pinned, or "". Workers count from 0.
+func (s *Scenario) FirstSentinel(worker int) string {
+	if len(s.FirstSentinels) == 0 {
+		return ""
+	}
+	return s.FirstSentinels[worker%len(s.FirstSentinels)]
+}
+
+func (s *Scenario) validateFirstSentinels(count int) *problem {
+	for i, name := range s.FirstSentinels {
+		at := fmt.Sprintf("first_sentinels[%d]", i)
+		if p := first(must(count > 0, at, "only for Sentinels"), oneOf(at, name, names(count, SentinelName))); p != nil {
+			return p
+		}
+	}
+	return nil
 }

@@ -50,6 +50,8 @@ func TestGroup(t *testing.T) {
 func TestBadGroups(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"min_replicas: 1", "min_replicas: 3", "x.yaml:2: nodes.min_replicas: 3, expected 0 to 2"},
+		{"prefer: n3}", "prefer: n3}\nfirst_sentinels: [s1, n1]", `x.yaml:3: first_sentinels[1]: "n1", expected one of s1, s2, s3`},
+		{"prefer: n3}", "prefer: n3}\ncores: -1", "x.yaml:3: cores: -1, expected 1 to 1024"},
 		{"prefer: n3", "prefer: n1", `x.yaml:2: nodes.prefer: "n1", expected one of n2, n3`},
 		{"wait: 1", "wait: 3", "x.yaml:1: lock: wait is 3, expected 0 to 2"},
 		{"wait: 1", "wait_checked: true", "x.yaml:1: lock: wait_timeout and wait_checked"},

@@ -44,6 +44,12 @@ type Scenario struct {
 	// w2 share a process, and the rest each have their own. This setting works only on real servers, and only without
 	// faults.
 	Threads int `yaml:"threads,omitempty"`
+	// The processor cores that each worker of a built-in lock is assumed to have. The pool of go-redis has ten
+	// connections for each, and stays with a dead server until that many dials have failed. Default: 8.
+	Cores int `yaml:"cores,omitempty"`
+	// Pins the workers to Sentinels, which they take in turn: with [s1, s2], w1 and w3 get only the address of s1. By
+	// default, each worker gets all addresses, and go-redis stays with the Sentinel that answers first.
+	FirstSentinels []string `yaml:"first_sentinels,omitempty"`
 	// The work that each worker repeats under the lock.
 	Workload Workload `yaml:"workload"`
 	// The kind of server that has the protected data: redis or postgres. Default: redis.

@@ -42,15 +42,20 @@ func (s *Sentinel) newPeer(name string) *peer {
 	return &peer{name: name, ponged: now, silentSince: now, roleSince: now, masterSince: now}
 }
 
-// contact sends PING and INFO when they are due.
+// contact dials, and sends PING and INFO, when they are due. It goes by the wall clock. So after a jump back, the
+// Sentinel sends nothing for that long, and cannot notice a silent master.
 func (s *Sentinel) contact(p *peer, now time.Time) {
-	if p.isRefusing && now.Sub(p.dialed) < s.Ping {
+	refuses := s.net.Refuses(p.name)
+	p.isRefusing = p.isRefusing || refuses
+	dials := p.isRefusing || p.dialed.IsZero()
+	if dials && now.Sub(p.dialed) < s.Ping {
 		return
 	}
-	isNew := p.isRefusing || p.pinged.IsZero()
-	p.isRefusing, p.dialed = s.net.Refuses(p.name), now
+	if dials {
+		p.isRefusing, p.dialed = refuses, now
+	}
 	period := min(s.Ping, s.DownAfter)
-	pings := isNew || p.isRefusing || now.Sub(p.ponged) > period && now.Sub(p.pinged) > period/2
+	pings := dials || now.Sub(p.ponged) > period && now.Sub(p.pinged) > period/2
 	if pings {
 		p.pinged = now
 	}
@@ -83,7 +88,11 @@ func (s *Sentinel) infoPeriod(p *peer) time.Duration {
 }
 
 func (s *Sentinel) checkDown(p *peer, now time.Time) {
-	isSilent := !p.silentSince.IsZero() && now.Sub(p.silentSince) > s.DownAfter
+	since := p.silentSince
+	if since.IsZero() && p.isRefusing {
+		since = p.ponged
+	}
+	isSilent := !since.IsZero() && now.Sub(since) > s.DownAfter
 	hasAbdicated := p == s.master && p.isReplica && now.Sub(p.roleSince) > s.DownAfter+2*s.Info
 	wasDown := p.isDown
 	p.isDown = isSilent || hasAbdicated

@@ -2,6 +2,7 @@ package rounds
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -144,6 +145,7 @@ func TestFailureInAFailoverComesWithOtherTimes(t *testing.T) {
 	for _, a := range searched(t, result.Defaults(), "restarts", "sentinel:persistence=everysec").cells[0].Attempts {
 		downs = append(downs, a.Scenario.Faults[0].Down.String())
 	}
+	slices.Sort(downs)
 	if got := strings.Join(downs, " "); got != "1.1s 1.25s 1.4s 1.55s 1.7s 2.2s" {
 		t.Error(got)
 	}
