@@ -141,3 +141,29 @@ func TestSilenceGivesOneHistoryWithBothClients(t *testing.T) {
 		}
 	}
 }
+
+// A stock Sentinel of Redis 7.0 took 114 s. It asks for INFO only when its clock has caught up.
+func TestASentinelWhoseClockGoesBackDelaysTheFailover(t *testing.T) {
+	const killedAt = 26 * time.Second
+	h := simulate(t, fmt.Sprintf(`
+lock: {system: sentinel, ttl: 8s}
+nodes: {stock_timers: true, down_after: 5s}
+hosts: 1
+guards: [none]
+expect: {none: {outcome: any}}
+deadline: 10m
+workload: {rounds: 1, for: 200s, rest: 5s, retry: 1s}
+faults:
+  - {fault: clock-jump, nodes: [s2], by: -120s, from: at 25s}
+  - {fault: crash-node, nodes: [n1, s1], from: at %s, for: 170s, most: 10m}
+`, killedAt), 1, true)
+	for _, e := range h.Events {
+		if e.Kind == history.Master {
+			if took := (e.T - killedAt).Seconds(); !agrees(took, 114) {
+				t.Errorf("the failover took %.1f s", took)
+			}
+			return
+		}
+	}
+	t.Error("no failover")
+}

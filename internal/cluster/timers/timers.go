@@ -42,7 +42,7 @@ var Short = Group{
 // TiltTrigger is the gap between two ticks after which a Sentinel distrusts its own timers.
 const TiltTrigger = 2 * time.Second
 
-// TiltPause puts a Sentinel into TILT, which is all that a jump of its clock would do.
+// TiltPause puts a Sentinel into TILT, as a jump of its clock does.
 const TiltPause = TiltTrigger + 100*time.Millisecond
 
 // Quorum is the number of Sentinels that must miss the master.

@@ -81,7 +81,7 @@ func (s *Scenario) validateServers(path string, f faults.Spec, kind faults.Kind)
 		sentinel := slices.Contains(names(s.system().Sentinels, SentinelName), n)
 		if p := first(
 			must(!kind.Failovers || s.mayReplicate(n, kind), at, "%s does not follow the master of the lock: use %s", n, RoleReplicas),
-			must(!kind.Data || !sentinel, at, "%s is a Sentinel and stores no keys: %s needs a lock node", n, f.Kind),
+			must(!kind.Data || kind.Clock || !sentinel, at, "%s is a Sentinel and stores no keys: %s needs a lock node", n, f.Kind),
 			must(!kind.Clock || n != cluster.Resource || s.resourceExpires(), at, "no lease depends on the clock of the resource: name lock nodes"),
 		); p != nil {
 			return p

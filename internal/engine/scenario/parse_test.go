@@ -201,7 +201,6 @@ var bad = []struct {
 	{"slow beyond measure", with("fault: pause-host\n    hosts: [w1]", "fault: slow\n    nodes: [n1]\n    latency: 2s"), 13},
 	{"power-loss that lasts", with("fault: pause-host\n    hosts: [w1]", "fault: power-loss\n    nodes: [n1]\n    for: 800ms"), 13},
 	{"clock of the counter", with("fault: pause-host\n    hosts: [w1]\n    from: after w1 read\n    until: after w2 wrote", "fault: clock-jump\n    nodes: [resource]\n    by: 1s\n    from: after w1 read"), 12},
-	{"clock of a Sentinel", grouped("fault: clock-jump\n    nodes: [s1]\n    by: 1s\n    from: after w1 read"), 12},
 	{"memory of a Sentinel", grouped("fault: evict\n    nodes: [n1, s2]\n    from: after w1 read\n    for: 10ms"), 12},
 	{"fault that Sentinels undo", grouped("fault: read-only\n    nodes: [n1]\n    from: after w1 read\n    for: 10ms"), 11},
 	{"hammer on the memory of Sentinels", "lock: {system: sentinel, ttl: 1s}\nhosts: 1\nworkload: {kind: counter, rounds: 1}\nguards: [none]\nhammer: {for: 1s, weights: {evict: 1}}\nexpect: {none: {outcome: any}}\n", 5},

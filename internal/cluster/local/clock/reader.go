@@ -1,9 +1,13 @@
 package clock
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"strconv"
 	"time"
+
+	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/cluster/local/wire"
 )
@@ -13,6 +17,8 @@ type Reader struct {
 	Conn *wire.Conn
 	ctx  context.Context
 	Err  error // why the clock cannot be read; Conn is nil then
+
+	isSentinel bool
 }
 
 // DialReader connects to a server. The connection ends with ctx.
@@ -50,12 +56,25 @@ func (t *Reader) Read() (Reading, error) {
 		return Reading{}, t.Err
 	}
 	asked := time.Now()
-	shown, err := t.Conn.Time(t.ctx).Result()
+	shown, err := t.shown()
 	answered := time.Now()
 	if err != nil {
 		return Reading{}, fmt.Errorf("TIME: %w", err)
 	}
 	return newReading(shown, asked.Round(0), answered.Round(0), answered.Sub(asked)), nil
+}
+
+// shown asks for the time. A Sentinel lacks the command TIME, but has the time in its INFO.
+func (t *Reader) shown() (time.Time, error) {
+	if !t.isSentinel {
+		shown, err := t.Conn.Time(t.ctx).Result()
+		if t.isSentinel = redis.HasErrorPrefix(err, "unknown command"); !t.isSentinel {
+			return shown, err
+		}
+	}
+	info := t.Conn.InfoMap(t.ctx, "server")
+	micros, err := strconv.ParseInt(info.Item("Server", "server_time_usec"), 10, 64)
+	return time.UnixMicro(micros), cmp.Or(info.Err(), err)
 }
 
 // newReading returns the reading of a query between two times of the wall clock. took is its monotonic duration.

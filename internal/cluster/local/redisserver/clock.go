@@ -7,8 +7,11 @@ import (
 	"math"
 	"time"
 
+	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/clock"
 	"lockchaos/internal/cluster/local/process"
+	"lockchaos/internal/cluster/timers"
+	"lockchaos/internal/sys/concurrent"
 )
 
 // JumpClock moves the clock of a node forward or back.
@@ -16,6 +19,9 @@ func (n *Node) JumpClock(ctx context.Context, by time.Duration) (string, error) 
 	return n.withClock(ctx, func(t *clock.Reader) (string, error) {
 		if n.Clock == nil && t.Err != nil {
 			return "", t.Err
+		}
+		if n.Clock == nil && n.spec.Role == cluster.RoleSentinel {
+			return n.tilt(ctx)
 		}
 		if n.Clock == nil {
 			return clock.Shift(ctx, t.Conn.Client, nil, n.group.Prefix, by)
@@ -33,6 +39,16 @@ func (n *Node) JumpClock(ctx context.Context, by time.Duration) (string, error) 
 		}
 		return checkJump(before, after, by, n.Clock.Setting().Rate)
 	})
+}
+
+// tilt imitates a jump of a Sentinel's clock by a pause, which has the first of its effects: TILT.
+func (n *Node) tilt(ctx context.Context) (string, error) {
+	if _, err := n.Pause(ctx); err != nil {
+		return "", err
+	}
+	waited := concurrent.Sleep(ctx, timers.TiltPause)
+	_, err := n.Resume(context.WithoutCancel(ctx))
+	return fmt.Sprintf("paused for %s in place of the jump, which needs libfaketime", timers.TiltPause), errors.Join(waited, err)
 }
 
 // checkJump checks that a clock has jumped by the expected duration between two readings.

@@ -201,12 +201,10 @@ func (d *draft) skew(s spec) []spec {
 	return append(d.now(s), back)
 }
 
-// serverClock gives a Sentinel a pause in place of a jump.
 func (d *draft) serverClock() []spec {
 	if d.on.HasSentinel && !d.isStore() {
-		d.length = max(d.length, timers.TiltPause)
-	}
-	if !d.isStore() || !d.on.IsRedis {
+		d.length = max(d.length, timers.TiltPause+startTime) // without libfaketime, the jump is a pause
+	} else if !d.isStore() || !d.on.IsRedis {
 		return d.hang()
 	}
 	return d.skew(spec{Nodes: d.itself()})

@@ -7,7 +7,6 @@ import (
 	"lockchaos/checker/outage"
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/cluster/timers"
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/scenario"
 )
@@ -63,19 +62,10 @@ func (s strike) split() []spec {
 	return []spec{s.lasting(spec{Kind: "partition", How: "split", Hosts: []string{s.worker}, Nodes: s.servers(), Optional: true})}
 }
 
-// jump gives a Sentinel a pause in place of a jump.
-func (s strike) jump() (all []spec) {
+func (s strike) jump() []spec {
 	const leastJump, mostJump = 5 * time.Millisecond, 24 * time.Hour
 	by := locks.Duration(min(max(s.length, leastJump), mostJump))
-	s.length = timers.TiltPause
-	for _, name := range s.servers() {
-		f := s.lasting(spec{Kind: "pause-node", Nodes: []string{name}})
-		if slices.Contains(s.in.DataNodes(), name) {
-			f.Kind, f.By, f.For = "clock-jump", by, 0
-		}
-		all = append(all, f)
-	}
-	return all
+	return []spec{{Kind: "clock-jump", Nodes: s.servers(), By: by, From: faults.At(s.at)}}
 }
 
 // Between is the time from one step of an upgrade to the next. A replica has caught up by then.
