@@ -130,7 +130,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringVar(&o.Workload, "workload", o.Workload, "the work that the lock protects: "+strings.Join(workloads.Names(), ", "))
 	flags.StringVar(&o.Persistence, "persistence", "", "what Redis saves: none, snapshots, or an append-only file that it syncs everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
 	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be unreachable before it is replaced (default: 1s)")
-	flags.StringArrayVar(&o.Assume, "assume", nil, "an assumption of the year, such as deaths=2/year,15m or jobs=5/s; repeat it for each one")
+	flags.StringArrayVar(&o.Assume, "assume", nil, "an assumption of the year, such as deaths=2/year,15m, jobs=5/s or cores=8; repeat it for each one")
 	flags.StringVar(&o.Budget, "budget", "", "the share of a year in which the work must go on, or the time in which it may stop, such as 30m (default: 99.99%)")
 	flags.StringVar(&o.Accept, "accept", "", "a file with the findings to tolerate, such as foreign-release, one on each line")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)

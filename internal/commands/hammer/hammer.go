@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/commands/hammer/answer"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
@@ -64,6 +65,9 @@ type Call struct {
 func Plan(o Options) (*Call, error) {
 	s, err := o.settings()
 	if err != nil {
+		return nil, err
+	}
+	if s.Cores, o.Assume, err = year.Cores(o.Assume); err != nil {
 		return nil, err
 	}
 	c := &Call{guards: o.Guards, staging: o.Staging, saveFailure: o.SaveFailure}

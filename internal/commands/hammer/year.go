@@ -73,8 +73,8 @@ func (c *Call) planYear(o Options, s tally.Settings) (*yearPlan, error) {
 		rest = max(rest, time.Duration((float64(s.Workers)/mostJobs-work)*float64(time.Second)))
 	}
 	p := &yearPlan{bubble: o.Bubble, show: func(string, float64) {}}
-	p.servers = column.Settings{TTL: cmp.Or(o.TTL, column.RedsyncTTL), Persistence: o.Persistence, DownAfter: cmp.Or(o.DownAfter, column.StockDownAfter)}
-	p.Year = year.Year{TTL: p.servers.TTL, Rest: rest, Budget: budget, Assumed: assumed}
+	p.servers = column.Settings{TTL: cmp.Or(o.TTL, column.RedsyncTTL), Persistence: o.Persistence, DownAfter: cmp.Or(o.DownAfter, column.StockDownAfter), Cores: s.Cores}
+	p.Year = year.Year{TTL: p.servers.TTL, Rest: rest, Budget: budget, Assumed: assumed, Cores: cmp.Or(s.Cores, locks.DefaultCores)}
 	p.Jobs = min(float64(s.Workers)/(rest.Seconds()+work), 1/work)
 	return p, nil
 }

@@ -89,6 +89,17 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 	}
 }
 
+func TestTheCoresOfAWorkerReachEachScenario(t *testing.T) {
+	c, err := Plan(withYear(t, options(0, "crash", "redlock"), "cores=3"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	lab, err := c.labOf("redlock")
+	if err != nil || lab.Scenario.Cores != 3 || c.locks[0].Scenario().Cores != 3 || c.year.Cores != 3 {
+		t.Errorf("the year or the table lacks the cores: %v", err)
+	}
+}
+
 func TestTheHeadingNamesADownAfterThatTheYearLacks(t *testing.T) {
 	c := saved(t)
 	c.result.Year.TTL = c.result.Settings.TTL

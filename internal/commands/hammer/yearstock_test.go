@@ -179,7 +179,7 @@ func TestTheYearOnStockServers(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
 	testtier.Needs(t, testtier.Redis)
 	logging.Disable()
-	assume, names := only("deaths=90s", "hangs=20s", "upgrades=10s"), []string{"single", "sentinel", "redlock", "redlock:hardened"}
+	assume, names := only("deaths=90s", "hangs=20s", "upgrades=10s", "cores=2"), []string{"single", "sentinel", "redlock", "redlock:hardened"}
 	y := yearAlone(t, withYear(t, options(0, "", names...), assume...))
 	var wg sync.WaitGroup
 	for i, col := range y.Columns {

@@ -201,15 +201,11 @@ func topology(sys locks.System) string {
 
 // Scenario returns a scenario that has only the lock and the servers of the column.
 func (c *Column) Scenario() scenario.Scenario {
-	lag := c.Setup.MaxLag
-	if c.Setup.MinReplicas > 0 && c.System.Sentinels > 0 { // with this key, a simulated master wakes as a real one does
-		lag = max(lag, 1)
-	}
 	return scenario.Scenario{
-		Lock: c.Lock,
+		Lock: c.Lock, Cores: c.settings.Cores,
 		Nodes: scenario.Nodes{
 			Persistence: c.Setup.Persistence, Eviction: c.Setup.Eviction,
-			MinReplicas: c.Setup.MinReplicas, MaxLag: lag, DownAfter: locks.Duration(c.Setup.DownAfter),
+			MinReplicas: c.Setup.MinReplicas, MaxLag: c.Setup.MaxLag, DownAfter: locks.Duration(c.Setup.DownAfter),
 			StockTimers: c.Setup.StockTimers, FailoverTimeout: locks.Duration(c.Setup.FailoverTimeout),
 			NoWait: c.Setup.Address != nil && c.Setup.Address.NoWait,
 		},

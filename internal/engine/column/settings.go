@@ -17,6 +17,8 @@ type Settings struct {
 	DownAfter   time.Duration
 	// OurDownAfter is a time that we chose. It replaces DownAfter, except in a column with Theirs.
 	OurDownAfter time.Duration
+	// Cores are those of a worker, or 0 for the default.
+	Cores int
 }
 
 // MaxTime is the longest lease, down-after and delay of a restart.

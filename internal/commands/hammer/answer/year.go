@@ -187,7 +187,11 @@ func assumed(y *year.Year) string {
 			all = append(all, withLength(a))
 		}
 	}
-	return "Assumed for each machine and year (--assume): " + cmp.Or(strings.Join(all, ", "), "no fault") + "."
+	text := "Assumed for each machine and year (--assume): " + cmp.Or(strings.Join(all, ", "), "no fault") + "."
+	if y.Cores > 0 {
+		text += " A worker has " + plural.Count(y.Cores, "core") + "."
+	}
+	return text
 }
 
 func budgetOf(y *year.Year) string {

@@ -129,6 +129,9 @@ func (r *Result) settings() (all []results.Check) {
 	add("for", s.For)
 	add("every", s.Every)
 	add("faults", strings.Join(s.Faults, ","))
+	if s.Cores != 0 {
+		add("assume cores", s.Cores)
+	}
 	if r.Staging != nil {
 		add("rate", r.Staging.Rate)
 	}

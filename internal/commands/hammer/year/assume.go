@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/internal/client/locks"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lazy"
@@ -97,8 +98,26 @@ func (a Assumption) Kind() *Fault {
 	return &Fault{Name: a.Fault, Noun: a.Fault, Did: a.Fault}
 }
 
-// jobsName is the assumption that is no fault.
-const jobsName = "jobs"
+// The assumptions that are no faults.
+const jobsName, coresName = "jobs", "cores"
+
+// Cores reads the assumption cores=8, which also holds outside the year. It returns 0 if there is none, and all other texts.
+func Cores(texts []string) (cores int, others []string, err error) {
+	for _, text := range texts {
+		name, value, _ := strings.Cut(text, "=")
+		if strings.TrimSpace(name) != coresName {
+			others = append(others, text)
+			continue
+		}
+		if cores != 0 {
+			return 0, nil, input.BadValue("assume", "%q: %s is given twice", text, coresName)
+		}
+		if cores, err = strconv.Atoi(strings.TrimSpace(value)); err != nil || cores < 1 || cores > locks.MostCores {
+			return 0, nil, input.BadValue("assume", "%q: expected 1 to %d cores of a worker", text, locks.MostCores)
+		}
+	}
+	return cores, others, nil
+}
 
 // The limits of the assumptions.
 const (
@@ -123,7 +142,7 @@ func Assume(texts []string) (all []Assumption, jobs float64, err error) {
 		case name == jobsName:
 			jobs, err = duration.ParseRate(value)
 		case i < 0:
-			return nil, 0, input.BadValue("assume", "%q%s", name, nearest.Instead(name, append(names, jobsName)))
+			return nil, 0, input.BadValue("assume", "%q%s", name, nearest.Instead(name, append(names, jobsName, coresName)))
 		default:
 			err = all[i].read(value)
 		}

@@ -22,6 +22,8 @@ type Year struct {
 	// Jobs is the number of jobs in a second. Odds is the command that counts the pauses of workers.
 	Jobs float64 `json:"jobs_per_second"`
 	Odds string  `json:"odds"`
+	// Cores are those of each worker. Releases up to 0.10.0 saved none.
+	Cores int `json:"cores,omitempty"`
 	// Budget is the longest outage that a year may have.
 	Budget  time.Duration `json:"budget"`
 	Assumed []Assumption  `json:"assumed"`

@@ -39,6 +39,20 @@ func TestAssume(t *testing.T) {
 	}
 }
 
+func TestCores(t *testing.T) {
+	if cores, others, err := Cores([]string{"hangs=0", " cores = 16"}); cores != 16 || len(others) != 1 || err != nil {
+		t.Errorf("%d cores, %q, %v", cores, others, err)
+	}
+	for text, says := range map[string]string{
+		"cores=0": "expected 1 to 1024", "cores=1025": "expected 1 to 1024", "cores=2.5": "expected 1 to 1024", "cores": "expected 1 to 1024",
+		"cores=2 cores=4": "cores is given twice",
+	} {
+		if _, _, err := Cores(strings.Fields(text)); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
 func FuzzAssume(f *testing.F) {
 	f.Add("deaths=2/year,15m")
 	f.Add("jobs=3/min")
