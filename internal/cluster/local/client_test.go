@@ -28,6 +28,10 @@ func dial(t testing.TB, c *Cluster, host, node string) *client {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return clientOf(t, conn)
+}
+
+func clientOf(t testing.TB, conn net.Conn) *client {
 	t.Cleanup(func() { conn.Close() })
 	return &client{Conn: conn, t: t, in: bufio.NewReader(conn)}
 }

@@ -30,14 +30,13 @@ type Address struct {
 	mu               sync.Mutex
 	primary, replica string
 	target           string // of new connections
-	silent           string // a node, or ""
 	clients          []client
 	onSwitch         func(by, primary string)
 }
 
 type client struct {
 	*net.TCPConn
-	host, node string
+	host string
 }
 
 // Open opens a listener for each host. They lead to the primary.
@@ -46,15 +45,17 @@ func Open(g *service.Group, hosts []cluster.HostSpec, link func(host, node strin
 		group: g, link: link, listeners: map[string]net.Listener{}, onSwitch: func(string, string) {},
 		primary: g.WithRole(cluster.RolePrimary)[0].Name, replica: g.WithRole(cluster.RoleReplica)[0].Name,
 	}
-	a.target = a.primary
 	for _, h := range hosts {
-		l, err := net.Listen("tcp4", "127.0.0.1:0")
+		l, err := links.Listen("127.0.0.1:0")
 		if err != nil {
 			a.Close()
 			return nil, fmt.Errorf("worker %s: cannot listen on a free port of 127.0.0.1: %w", h.Name, err)
 		}
 		a.listeners[h.Name] = l
-		a.serving.Go(func() { a.serve(h.Name, l) })
+	}
+	a.Lead(a.primary)
+	for host, l := range a.listeners {
+		a.serving.Go(func() { a.serve(host, l) })
 	}
 	return a, nil
 }
@@ -71,18 +72,15 @@ func (a *Address) serve(host string, l net.Listener) {
 func (a *Address) admit(host string, c *net.TCPConn) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	switch a.target {
-	case "":
+	if a.target == "" {
 		_ = c.SetLinger(0)
 		_ = c.Close()
 		return
-	case a.silent:
-		links.Deafen(c)
 	}
 	if len(a.clients) == cap(a.clients) { // some clients open a connection for each command
 		a.clients = slices.DeleteFunc(a.clients, client.isClosed)
 	}
-	a.clients = append(a.clients, client{c, host, a.target})
+	a.clients = append(a.clients, client{c, host})
 	a.link(host, a.target).Admit(c)
 }
 
@@ -95,6 +93,14 @@ func (c client) isClosed() bool {
 func (a *Address) Lead(node string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	for host, l := range a.listeners {
+		if a.target != "" {
+			a.link(host, a.target).Front(nil)
+		}
+		if node != "" {
+			a.link(host, node).Front(l)
+		}
+	}
 	a.target = node
 }
 
@@ -112,16 +118,8 @@ func (a *Address) Disconnect(hosts ...string) (closed int) {
 
 // Silence hides a node from the hosts. Their kernels notice it too, so TCP keepalives and TCP_USER_TIMEOUT work.
 func (a *Address) Silence(ctx context.Context, node string) (err error) {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.silent = node
 	for host := range a.listeners {
-		err = errors.Join(err, a.link(host, node).Apply(ctx, "address", cluster.Rule{Drop: true, Direction: cluster.Both}))
-	}
-	for _, c := range a.clients {
-		if c.node == node {
-			links.Deafen(c.TCPConn)
-		}
+		err = errors.Join(err, a.link(host, node).Apply(ctx, "address", cluster.Rule{Silent: true, Drop: true, Direction: cluster.Both}))
 	}
 	return err
 }

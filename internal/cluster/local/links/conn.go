@@ -3,6 +3,8 @@ package links
 import (
 	"io"
 	"net"
+	"slices"
+	"sync"
 	"sync/atomic"
 
 	"lockchaos/internal/cluster/local/hidden"
@@ -28,10 +30,16 @@ type conn struct {
 	dead       atomic.Bool
 	clientGone atomic.Bool
 	ended      atomic.Int32 // number of directions that have ended
+
+	deaf bool // the client's packets are dropped; guarded by Link.mu
+	// orphaned means that the machine at one end has died. Only a reset ends the connection then.
+	orphaned atomic.Bool
+	broken   chan struct{} // closed by reset
+	breaking sync.Once
 }
 
 func newConn(l *Link, name string, client net.Conn, server *net.TCPConn, probe bool) *conn {
-	c := &conn{link: l, name: name, probe: probe, client: client, server: server}
+	c := &conn{link: l, name: name, probe: probe, client: client, server: server, broken: make(chan struct{})}
 	c.sinks[requests] = &sink{conn: c, dir: requests, to: rawio.Of(server)}
 	c.sinks[replies] = &sink{conn: c, dir: replies, to: rawio.Of(client)}
 	return c
@@ -44,7 +52,11 @@ func (c *conn) lost(d direction, n int) {
 	if !c.probe {
 		c.link.counts.dropped.Add(int64(n))
 	}
-	if !c.link.rules.Load().drops[d] {
+	switch rs := c.link.rules.Load(); {
+	case rs.drops[d]:
+	case c.orphaned.Load() && !rs.silent:
+		c.reset()
+	default:
 		c.closeClient()
 	}
 }
@@ -56,24 +68,21 @@ func (c *conn) hasLost(d direction) bool {
 
 // closeClient ends the client's side. Held bytes that the client has sent still reach the server
 // when their rule is lifted.
-func (c *conn) closeClient() { _ = c.client.Close() } // Close may be called twice
+func (c *conn) closeClient() {
+	c.whenAudible(func() { _ = c.client.Close() }) // Close may be called twice
+}
 
 // reset breaks both sides with a TCP reset. Held bytes are lost.
 func (c *conn) reset() {
 	c.dead.Store(true)
 	abort(c.client)
 	abort(c.server)
+	c.breaking.Do(func() { close(c.broken) })
 }
 
 // end is called after the last byte of a direction was written.
 func (c *conn) end(d direction) {
-	if rs := c.link.rules.Load(); c.link.isSilent(rs) { // the end of a connection cannot cross this cut either
-		go func() {
-			<-rs.changed
-			c.end(d)
-		}()
-		return
-	}
+	c.sinks[d].put(nil)
 	if d == requests {
 		// Close would send a reset if a reply is unread, and the server might then ignore the bytes
 		// that were held until now.
@@ -153,6 +162,8 @@ type sink struct {
 	dir  direction
 	to   io.Writer
 
+	mu   sync.Mutex  // guards kept and gone, and keeps writes in order
+	kept []byte      // bytes that were past the gate when a silent cut began
 	gone bool        // a write has failed
 	lost atomic.Bool // bytes of this direction were dropped
 	busy atomic.Bool // a write is running, maybe under old rules
@@ -168,12 +179,18 @@ func (s *sink) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// put writes bytes to the connection. Only one goroutine calls it at a time: that of the source
-// while the bytes bypass Toxiproxy, otherwise one of Toxiproxy.
+// put writes the kept bytes to the connection, and then p.
 func (s *sink) put(p []byte) {
-	s.busy.Store(true)
-	s.deliver(p)
-	s.busy.Store(false)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.kept != nil {
+		p, s.kept = append(s.kept, p...), nil
+	}
+	if len(p) > 0 {
+		s.busy.Store(true)
+		s.deliver(p)
+		s.busy.Store(false)
+	}
 }
 
 func (s *sink) deliver(p []byte) {
@@ -184,20 +201,25 @@ func (s *sink) deliver(p []byte) {
 	}
 	// Bytes that passed the gate before a cut may still wait in a delay. A cut link carries
 	// nothing, so the rules are checked again.
-	if s.lost.Load() || l.rules.Load().cut[s.dir] {
+	rs := l.rules.Load()
+	switch {
+	case s.lost.Load() || rs.cut[s.dir]:
 		s.lost.Store(true)
 		s.conn.lost(s.dir, len(p))
-		if recorded {
-			s.conn.record.Pass()
-		}
+	case s.gone || s.conn.dead.Load() && s.dir == requests:
+	case rs.silent:
+		s.kept = slices.Clone(p)
+		s.conn.whenAudible(func() { go s.put(nil) })
+	default:
+		s.write(p, recorded)
 		return
 	}
-	if s.gone || s.conn.dead.Load() && s.dir == requests {
-		if recorded {
-			s.conn.record.Pass()
-		}
-		return
+	if recorded {
+		s.conn.record.Pass()
 	}
+}
+
+func (s *sink) write(p []byte, recorded bool) {
 	// Count the bytes before the write: when a host has read a reply, the counts must include it.
 	s.count(len(p))
 	if recorded {
@@ -221,6 +243,6 @@ func (s *sink) Close() error {
 	if f.meter.closed() && f.link.resets(s.dir) {
 		s.conn.reset()
 	}
-	s.conn.end(s.dir)
+	s.conn.whenAudible(func() { s.conn.end(s.dir) })
 	return nil
 }

@@ -27,10 +27,10 @@ func (l *Link) Apply(ctx context.Context, id string, r cluster.Rule) error {
 		l.mu.Unlock()
 		return fmt.Errorf("%s: rule %q is already active: lift it first, or use another id", l.title, id)
 	}
-	l.swap(append(slices.Clone(now.rules), nr))
+	err = l.swap(append(slices.Clone(now.rules), nr))
 	l.mu.Unlock()
 	l.awaitWrites(ctx)
-	return nil
+	return err
 }
 
 // Lift ends a rule. When it returns, the held bytes are being delivered.
@@ -42,12 +42,12 @@ func (l *Link) Lift(_ context.Context, id string) error {
 		l.mu.Unlock()
 		return nil
 	}
-	l.swap(slices.Delete(slices.Clone(now.rules), i, i+1))
+	err := l.swap(slices.Delete(slices.Clone(now.rules), i, i+1))
 	l.mu.Unlock()
 	if now.rules[i].drop {
 		l.closeBroken()
 	}
-	return nil
+	return err
 }
 
 // closeBroken closes the connections that have lost bytes, unless another rule still drops in the
@@ -66,16 +66,17 @@ func (l *Link) closeBroken() {
 func (l *Link) setRules(rules []rule) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.swap(rules)
+	_ = l.swap(rules) // a closed link opens no listener
 }
 
 // swap replaces the rules. mu must be held.
-func (l *Link) swap(rules []rule) {
-	old := l.rules.Swap(newRuleSet(rules))
-	close(old.changed)
+func (l *Link) swap(rules []rule) error {
+	rs := newRuleSet(rules)
+	defer close(l.rules.Swap(rs).changed)
 	for c := range l.conns {
-		c.followCut()
+		c.follow(rs)
 	}
+	return l.answerDials()
 }
 
 // awaitWrites waits for writes that began under the old rules. It waits for 50 ms at most, because

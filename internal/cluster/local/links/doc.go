@@ -7,6 +7,7 @@
 //     the client has left meanwhile.
 //   - A direction that has dropped bytes carries nothing more. Its connection is closed when
 //     no rule drops in this direction any more.
+//   - A silent rule also drops the packets of the near end, and holds back each close: see cluster.Rule.
 //   - Dropping has priority over holding. Held bytes are dropped if they are released
 //     while another rule drops.
 //   - Delays are Toxiproxy's latency toxics, in whole milliseconds. They and all other

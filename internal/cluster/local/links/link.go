@@ -61,6 +61,8 @@ type Link struct {
 	mu        sync.Mutex    // guards the fields below, and changes of rules
 	listener  net.Listener  // nil while the link refuses connections
 	reserved  *process.Port // keeps the port meanwhile
+	refuses   bool
+	front     net.Listener // see Front
 	conns     map[*conn]bool
 	delays    map[string]delay
 	latencies []*activeToxic // the sum of delays
@@ -74,7 +76,10 @@ type Link struct {
 	cancel context.CancelFunc
 }
 
-var _ cluster.Link = (*Link)(nil)
+var (
+	_ cluster.Link    = (*Link)(nil)
+	_ cluster.Knocker = (*Link)(nil)
+)
 
 type counts struct {
 	delivered               [directions]atomic.Int64
@@ -96,7 +101,7 @@ func (l *Link) Observe(o Observer) { l.observer.Store(&o) }
 
 // New opens a link on a port of its own.
 func New(ctx context.Context, t *toxiproxy.ApiServer, name, from, title, upstream string, protocol Protocol) (*Link, error) {
-	ln, err := net.Listen("tcp4", "127.0.0.1:0")
+	ln, err := Listen("127.0.0.1:0")
 	if err != nil {
 		return nil, fmt.Errorf("%s: cannot listen on a free port of 127.0.0.1: %w", title, err)
 	}
@@ -164,6 +169,10 @@ func (l *Link) admit(client net.Conn, addr string) bool {
 
 // serve connects to the node and hands both connections to Toxiproxy.
 func (l *Link) serve(client net.Conn, addr string) {
+	if l.rules.Load().silent { // a listener for several links cannot be deaf, so its connection is dropped
+		l.turnAway(client)
+		return
+	}
 	if admit := l.protocol.Admit; admit != nil && admit(client) != nil {
 		_ = client.Close()
 		return
@@ -171,9 +180,8 @@ func (l *Link) serve(client net.Conn, addr string) {
 	from, _ := netip.ParseAddrPort(client.RemoteAddr().String())
 	probe := from.Addr() == ProbeSource
 	server, err := l.dial(addr)
-	if err != nil { // send a reset, as if the node had refused the connection
-		l.counts.unserved.Add(1)
-		abort(client)
+	if err != nil {
+		l.turnAway(client)
 		return
 	}
 	if !probe {
@@ -183,6 +191,16 @@ func (l *Link) serve(client net.Conn, addr string) {
 		_ = server.Close()
 		_ = client.Close()
 	}
+}
+
+// turnAway sends a reset, as if the node had refused the connection. A silent link does so only when it is back.
+func (l *Link) turnAway(client net.Conn) {
+	l.counts.unserved.Add(1)
+	if l.rules.Load().silent {
+		setDeaf(client, true)
+		l.awaitSound()
+	}
+	abort(client)
 }
 
 // dial connects to the node. If the node is being started, it waits for that first.
@@ -253,7 +271,7 @@ func (l *Link) remember(c *conn) bool {
 		return false
 	}
 	l.conns[c] = true
-	c.followCut()
+	c.follow(l.rules.Load())
 	return true
 }
 

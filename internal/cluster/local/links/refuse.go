@@ -12,6 +12,18 @@ import (
 func (l *Link) Refuse(refuses bool) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.refuses = refuses
+	return l.answerDials()
+}
+
+// answerDials makes the kernel accept, refuse or ignore new connections. Link.mu must be held.
+func (l *Link) answerDials() error {
+	silent := l.rules.Load().silent
+	defer func() {
+		setDeaf(l.listener, silent)
+		setDeaf(l.front, silent)
+	}()
+	refuses := l.refuses && !silent // only a listener can be deaf
 	if l.closed || refuses == (l.listener == nil) {
 		return nil
 	}
@@ -20,7 +32,7 @@ func (l *Link) Refuse(refuses bool) error {
 		l.reserved, _ = process.ReservePort(l.addr.Port) // dials fail without it, too
 		return nil
 	}
-	listener, err := net.Listen("tcp4", l.Addr())
+	listener, err := Listen(l.Addr())
 	if err != nil {
 		return fmt.Errorf("%s: %w", l.title, err)
 	}
@@ -44,11 +56,5 @@ func (l *Link) stopListening() {
 
 // shutDown also ends the listening of a copy of the socket, which each child process has until its exec.
 func shutDown(listener net.Listener) {
-	socket, ok := listener.(syscall.Conn)
-	if !ok {
-		return
-	}
-	if raw, err := socket.SyscallConn(); err == nil {
-		_ = raw.Control(func(fd uintptr) { _ = syscall.Shutdown(int(fd), syscall.SHUT_RDWR) })
-	}
+	withSocket(listener, func(fd int) { _ = syscall.Shutdown(fd, syscall.SHUT_RDWR) })
 }

@@ -25,10 +25,11 @@ func (d direction) String() string {
 
 // rule is an active cluster.Rule.
 type rule struct {
-	id    string
-	drop  bool
-	on    [directions]bool
-	names map[string]bool // in upper case; nil means everything
+	id     string
+	drop   bool
+	silent bool
+	on     [directions]bool
+	names  map[string]bool // in upper case; nil means everything
 	// only gets the first command that matches. It is nil if the rule applies to each.
 	only *atomic.Pointer[stream.StreamChunk]
 }
@@ -39,8 +40,10 @@ func (r *rule) takes(p *piece) bool {
 }
 
 func newRule(id string, r cluster.Rule) (rule, error) {
-	out := rule{id: id, drop: r.Drop}
+	out := rule{id: id, drop: r.Drop, silent: r.Silent}
 	switch {
+	case r.Silent && (len(r.Commands) > 0 || r.Direction != cluster.Both):
+		return out, fmt.Errorf("a silent rule needs the direction %q, and no commands", cluster.Both)
 	case len(r.Commands) > 0 && r.Direction != cluster.Requests && r.Direction != "":
 		return out, fmt.Errorf("a rule with commands needs the direction %q, not %q: replies do not name their command",
 			cluster.Requests, r.Direction)
@@ -73,6 +76,8 @@ type ruleSet struct {
 	quiet   [directions]bool // no rule applies to this direction
 	cut     [directions]bool // a rule drops everything
 	drops   [directions]bool // a rule drops something
+	silent  bool             // a rule is silent
+	died    bool             // a silent rule drops
 	changed chan struct{}
 }
 
@@ -85,6 +90,7 @@ func newRuleSet(rules []rule) *ruleSet {
 				continue
 			}
 			rs.quiet[d] = false
+			rs.silent, rs.died = rs.silent || r.silent, rs.died || r.silent && r.drop
 			rs.drops[d] = rs.drops[d] || r.drop
 			rs.cut[d] = rs.cut[d] || r.drop && r.names == nil
 		}

@@ -1,28 +1,159 @@
 package links
 
-import "net"
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+	"syscall"
+	"time"
+)
 
-// A link drops bytes, but its own kernel still acknowledges them, and answers keepalives. This file hides the
-// kernel from a server that relies on keepalives.
+// The gate holds or drops bytes, but the kernel of a link still accepts dials, acknowledges data and answers
+// keepalives. This file hides that kernel during a silent rule. A deaf socket can still send, so the link also keeps
+// each byte and each close to itself.
 
-// isSilent reports whether such a server must hear nothing at all.
-func (l *Link) isSilent(rs *ruleSet) bool {
-	return l.protocol.KeepAlive && rs.cut[requests] && rs.cut[replies]
+// Listen opens a listener that a link can silence.
+func Listen(addr string) (net.Listener, error) {
+	var plain net.ListenConfig
+	plain.SetMultipathTCP(false) // Go's default, MPTCP, lacks the socket option
+	return plain.Listen(context.Background(), "tcp4", addr)
 }
 
-// followCut drops the server's packets while the link is cut in both directions. Link.mu must be held.
-func (c *conn) followCut() {
-	if !c.link.protocol.KeepAlive {
+// Front names a listener from which the host's connections come, in place of the link's own. nil ends this.
+func (l *Link) Front(front net.Listener) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	setDeaf(l.front, false)
+	l.front = front
+	setDeaf(front, l.rules.Load().silent)
+}
+
+// Knock implements cluster.Knocker.
+func (l *Link) Knock(ctx context.Context) (answered bool, err error) {
+	addr := l.Addr()
+	l.mu.Lock()
+	if l.front != nil {
+		addr = l.front.Addr().String()
+	}
+	l.mu.Unlock()
+	if answered, err = knock(ctx, addr); answered && !canDeafen() {
+		return true, errors.ErrUnsupported
+	}
+	return answered, err
+}
+
+func knock(ctx context.Context, addr string) (answered bool, err error) {
+	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: ProbeSource.AsSlice()}}
+	c, err := d.DialContext(ctx, "tcp4", addr)
+	if err == nil {
+		return true, c.Close()
+	}
+	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
+		return false, nil
+	}
+	if errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, syscall.ECONNRESET) {
+		return true, nil
+	}
+	return false, fmt.Errorf("dial %s: %w", addr, err)
+}
+
+// canDeafen tries it, because some sandboxes accept the socket option and ignore it.
+var canDeafen = sync.OnceValue(func() bool {
+	listener, err := Listen("127.0.0.1:0")
+	if err != nil {
+		return false
+	}
+	defer listener.Close()
+	setDeaf(listener, true)
+	ctx, cancel := context.WithTimeout(context.Background(), 200*time.Millisecond)
+	defer cancel()
+	answered, _ := knock(ctx, listener.Addr().String())
+	return !answered
+})
+
+// hidesServer reports whether a server that relies on keepalives must hear nothing at all.
+func (l *Link) hidesServer(rs *ruleSet) bool {
+	return l.protocol.KeepAlive && (rs.silent || rs.cut[requests] && rs.cut[replies])
+}
+
+// awaitSound waits until a close can cross the link.
+func (l *Link) awaitSound() {
+	for rs := l.rules.Load(); rs.silent || l.hidesServer(rs); rs = l.rules.Load() {
+		<-rs.changed
+	}
+}
+
+// follow makes the sockets of a connection deaf, or lets them hear again. Link.mu must be held.
+func (c *conn) follow(rs *ruleSet) {
+	if c.link.protocol.KeepAlive {
+		setDeaf(c.server, c.link.hidesServer(rs))
+	}
+	if rs.died {
+		c.orphaned.Store(true)
+		for _, s := range c.sinks {
+			s.lost.Store(true)
+		}
+	}
+	if c.deaf == rs.silent {
 		return
 	}
-	setDeaf(c.server, c.link.isSilent(c.link.rules.Load()))
+	c.deaf = rs.silent
+	if !c.deaf && c.orphaned.Load() {
+		go c.resetAtNextPacket(packetsOf(c.client))
+	}
+	if socket, ok := c.client.(*net.TCPConn); ok {
+		_ = socket.SetKeepAlive(!c.deaf && !c.orphaned.Load()) // the client would hear our probes
+	}
+	setDeaf(c.client, c.deaf)
 }
 
-// Deafen drops each packet that the other end of a connection sends from now on. It works only on Linux.
-func Deafen(c *net.TCPConn) { setDeaf(c, true) }
+// resetAtNextPacket answers a packet without data, such as a keepalive. Data meets conn.lost first.
+func (c *conn) resetAtNextPacket(before uint32) {
+	tick := time.NewTicker(100 * time.Millisecond)
+	defer tick.Stop()
+	for packetsOf(c.client) == before {
+		select {
+		case <-tick.C:
+		case <-c.broken:
+			return
+		}
+	}
+	c.link.awaitSound()
+	c.reset()
+}
 
-func setDeaf(c *net.TCPConn, deaf bool) {
-	if raw, err := c.SyscallConn(); err == nil {
-		_ = raw.Control(func(fd uintptr) { dropPackets(int(fd), deaf) }) // the connection may be closed already
+// whenAudible calls end, which closes a socket, as soon as the other side may notice that. It does not wait.
+func (c *conn) whenAudible(end func()) {
+	if rs := c.link.rules.Load(); !rs.silent && !c.link.hidesServer(rs) && !c.orphaned.Load() {
+		end()
+		return
+	}
+	go func() {
+		c.link.awaitSound()
+		if c.orphaned.Load() {
+			<-c.broken
+		}
+		end()
+	}()
+}
+
+// setDeaf drops each packet for a listener or a connection, or ends this.
+func setDeaf(socket any, deaf bool) {
+	withSocket(socket, func(fd int) { dropPackets(fd, deaf) })
+}
+
+func packetsOf(socket any) (n uint32) {
+	withSocket(socket, func(fd int) { n = receivedPackets(fd) })
+	return n
+}
+
+// withSocket does nothing for a closed socket, and for a connection inside this process.
+func withSocket(socket any, use func(fd int)) {
+	if s, ok := socket.(syscall.Conn); ok {
+		if raw, err := s.SyscallConn(); err == nil {
+			_ = raw.Control(func(fd uintptr) { use(int(fd)) })
+		}
 	}
 }

@@ -11,3 +11,12 @@ func dropPackets(fd int, drop bool) {
 	}
 	_ = unix.SetsockoptInt(fd, unix.IPPROTO_IP, unix.IP_MINTTL, hops) // each user may set this, and both values are valid
 }
+
+// receivedPackets counts the packets that TCP has seen on a socket.
+func receivedPackets(fd int) uint32 {
+	info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
+	if err != nil {
+		return 0
+	}
+	return info.Segs_in
+}
