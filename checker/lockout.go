@@ -188,7 +188,7 @@ func (d *detector) sleepingWaiters(l *facts.Lock) {
 func wakeupLimit(r *facts.Run, l *facts.Lock, waiter *facts.Op, free time.Duration) time.Duration {
 	since := waiter.Call.T - r.Tolerance.Recheck
 	lossy := func(f *facts.Fault) bool {
-		return f.Start != nil && r.Lossy(f) && f.Start.T <= free && r.TimeOf(f.Until(r)) >= since
+		return f.Start != nil && r.Lossy(f) && f.Start.T <= free && r.TimeOf(f.FeltUntil(r)) >= since
 	}
 	released := func(g *facts.Grant) bool { // the release freed the lock, not the end of a lease
 		return g.Released() && g.Releases[0].Ret.T >= waiter.Call.T && g.Releases[0].Call.T <= free

@@ -40,7 +40,7 @@ func longestOutage(r *facts.Run) *Outage {
 // faultNear returns the fault that acted in a time and began closest to its start, or nil.
 func faultNear(r *facts.Run, from, to time.Duration) (near *facts.Fault) {
 	for _, f := range r.Faults {
-		if f.Start == nil || f.Name == history.Deadline || f.Start.T > to || r.TimeOf(f.Until(r))+r.History.Header.TTL < from {
+		if f.Start == nil || f.Name == history.Deadline || f.Start.T > to || r.TimeOf(f.FeltUntil(r))+r.History.Header.TTL < from {
 			continue
 		}
 		if near == nil || (f.Start.T-from).Abs() < (near.Start.T-from).Abs() {

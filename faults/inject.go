@@ -27,6 +27,9 @@ func (f *scheduledFault) step(step, proof string) history.Event {
 		if f.spec.How == howIsolate {
 			effects = append(slices.Clone(effects), history.IsolatesMaster)
 		}
+		if f.spec.Silent && (f.kind.Link() || f.spec.How == howIsolate) {
+			effects = append(slices.Clone(effects), history.DelaysMessages)
+		}
 	}
 	return history.Event{Kind: history.Fault, Fault: &history.FaultStep{
 		ID: f.id, Name: f.spec.Kind, How: cmp.Or(f.spec.How, f.spec.Type), Step: step, Silent: f.spec.Silent, Effects: effects, Targets: f.targets(), By: f.spec.By.D(), Rate: f.spec.Rate, Proof: proof,

@@ -3,6 +3,7 @@ package facts
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"lockchaos/internal/history"
 )
@@ -12,6 +13,7 @@ type Fault struct {
 	ID, Name string
 	Effects  []string
 	Targets  []string
+	Silent   bool
 	Op       int64          // the operation that it hit; 0 if it names none
 	Start    *history.Event // nil if it never began
 	Struck   *history.Event // the last step that names effects
@@ -29,7 +31,7 @@ func (r *Run) addFault(e *history.Event) error {
 	i := slices.IndexFunc(r.Faults, func(f *Fault) bool { return f.ID == e.Fault.ID })
 	if i < 0 {
 		i = len(r.Faults)
-		r.Faults = append(r.Faults, &Fault{ID: e.Fault.ID, Name: e.Fault.Name})
+		r.Faults = append(r.Faults, &Fault{ID: e.Fault.ID, Name: e.Fault.Name, Silent: e.Fault.Silent})
 	}
 	r.Faults[i].step(e)
 	return nil
@@ -82,6 +84,37 @@ func (f *Fault) Acted(r *Run, from, to int64) bool {
 	return f.Start != nil && Pos(f.Start) <= to && f.Until(r) >= from
 }
 
+// The bounds of the time between two retransmissions of TCP, with room for the first one of a dial.
+const (
+	leastBackoff   = time.Second
+	longestBackoff = 2 * time.Minute
+)
+
+// FeltUntil is like Until, but includes the next retransmission after a silent fault. TCP doubles its wait each
+// time, so a client may hang for as long again as the fault has lasted.
+func (f *Fault) FeltUntil(r *Run) int64 {
+	end := f.Until(r)
+	if !f.Silent || f.Start == nil {
+		return end
+	}
+	t := r.TimeOf(end)
+	return max(end, r.instant(t+min(t-f.Start.T+leastBackoff, longestBackoff)).Pos)
+}
+
+// Felt reports whether the fault may have hindered a client at some time in [from, to].
+func (f *Fault) Felt(r *Run, from, to int64) bool {
+	return f.Start != nil && Pos(f.Start) <= to && f.FeltUntil(r) >= from
+}
+
+// mayBeResent reports whether the command of a change may have waited in the kernel of its host during a silent cut.
+// Its Change.Sent then tells only when it arrived.
+func (r *Run) mayBeResent(e *history.Event) bool {
+	return slices.ContainsFunc(r.Faults, func(f *Fault) bool {
+		isOnItsLink := f.touches(e.Host, e.Node) || f.Does(history.IsolatesMaster) // such a fault names no links
+		return f.Silent && f.Does(history.DelaysMessages) && isOnItsLink && f.Heal != nil && f.Heal.Seq < e.Seq && Pos(e) <= f.FeltUntil(r)
+	})
+}
+
 // Does reports whether the fault has at least one of the effects.
 func (f *Fault) Does(effects ...string) bool {
 	return slices.ContainsFunc(f.Effects, func(e string) bool { return slices.Contains(effects, e) })
@@ -120,7 +153,7 @@ func (r *Run) Period() (from, to int64, ok bool) {
 		if !ok || Pos(f.Start) < from {
 			from = Pos(f.Start)
 		}
-		to, ok = max(to, f.Until(r)), true
+		to, ok = max(to, f.FeltUntil(r)), true
 	}
 	return from, to, ok
 }
@@ -170,7 +203,8 @@ func (r *Run) LastOf(effects []string, from, to int64, node string) *Fault {
 			continue
 		}
 		on := node == "" || f.Hits(func(t string) bool { return t == node }) || f.reaches(node)
-		if on && f.Acted(r, from, to) && (last == nil || f.Start.Seq > last.Start.Seq) {
+		acted := f.Acted(r, from, to) || slices.Equal(effects, []string{history.DelaysMessages}) && f.Felt(r, from, to)
+		if on && acted && (last == nil || f.Start.Seq > last.Start.Seq) {
 			last = f
 		}
 	}
@@ -195,7 +229,7 @@ func (r *Run) Delayed(g *Grant, from, to int64) *Fault {
 	var own, links, others []*Fault
 	for _, f := range r.Faults {
 		switch {
-		case !f.Does(delaying...) || !f.Acted(r, from, to) || Pos(f.Struck) > to:
+		case !f.Does(delaying...) || !f.Felt(r, from, to) || Pos(f.Struck) > to:
 		case slices.Contains(f.Targets, g.Host):
 			own = append(own, f)
 		case f.Hits(func(h string) bool { return h == g.Host }):

@@ -171,7 +171,7 @@ func (r *Run) Stopped(o *Op) bool {
 // acquire of g and the return of o.
 func (r *Run) Troubled(g *Grant, o *Op) bool {
 	return r.Withheld(o) || slices.ContainsFunc(r.Faults, func(f *Fault) bool {
-		return f.Acted(r, g.Called(), r.ReturnPos(o)) && f.Hits(func(t string) bool { return t == g.Host || !r.IsHost(t) })
+		return f.Felt(r, g.Called(), r.ReturnPos(o)) && f.Hits(func(t string) bool { return t == g.Host || !r.IsHost(t) })
 	})
 }
 
@@ -237,13 +237,14 @@ func (r *Run) withholds(o *Op) func(*Fault) bool {
 		}
 		if ends || f.Does(history.BreaksConnections) { // a host notices a broken connection only when it uses the connection again
 			from = r.instant(o.Call.T - r.History.Header.TTL).Pos
-			if r.History.Header.Stepped { // a schedule can keep a host idle for any time
+			// A schedule can keep a host idle for any time, and a pool can keep a connection to a dead machine as long.
+			if r.History.Header.Stepped || f.Silent && o.Result() == history.Unknown {
 				from = 0
 			}
 			if g := r.ByGrant[o.Grant()]; g != nil { // the connection may be idle since the acquire, if renewals use another one
 				from = min(from, g.Returned())
 			}
 		}
-		return f.Op == o.ID || f.Acted(r, from, to) && f.Hits(func(target string) bool { return target == o.Call.Host || ends && r.lockNodes[target] })
+		return f.Op == o.ID || f.Felt(r, from, to) && f.Hits(func(target string) bool { return target == o.Call.Host || ends && r.lockNodes[target] })
 	}
 }

@@ -61,10 +61,10 @@ func (r *Run) leftByAcquire(l *Lock, t *Tenure) (x Leftover, ok bool) {
 	if l.SetByRelease(t) {
 		return x, false
 	}
-	o := acquireOf(l, t)
-	if o == nil {
+	o, isResent := acquireOf(l, t), r.mayBeResent(t.Set) && !r.takenBack(l, t)
+	if o == nil || isResent {
 		x = Leftover{Origin: LateCommand, From: AtEvent(t.Set)}
-		if r.heldBack(l, t) {
+		if isResent || r.heldBack(l, t) {
 			x.Hindrance = MessageHeld
 		}
 		return x, true
@@ -99,7 +99,7 @@ func (r *Run) leftByAcquire(l *Lock, t *Tenure) (x Leftover, ok bool) {
 // the votes of other servers.
 func (r *Run) waitedForOthers(l *Lock, o *Op, t *Tenure) bool {
 	needsOthers := r.FailsOver() || r.Quorum() > 1
-	metFault := slices.ContainsFunc(r.Faults, func(f *Fault) bool { return f.Acted(r, Pos(o.Call), r.ReturnPos(o)) })
+	metFault := slices.ContainsFunc(r.Faults, func(f *Fault) bool { return f.Felt(r, Pos(o.Call), r.ReturnPos(o)) })
 	outlastedKey := o.Ret != nil && o.Ret.T >= t.LeaseEnd()
 	return !r.History.Header.Stepped && needsOthers && metFault && (outlastedKey || r.takenBack(l, t))
 }

@@ -16,7 +16,7 @@ func (r *Run) UntoldLoss(g *Grant, o *Op) bool {
 	}
 	return slices.ContainsFunc(r.Faults, func(f *Fault) bool {
 		switch {
-		case !f.Acted(r, g.Called(), Pos(o.Ret)):
+		case !f.Felt(r, g.Called(), Pos(o.Ret)):
 			return f.Does(ClockFaults...) && f.Acted(r, 0, Pos(o.Ret)) // the clock may stay wrong
 		case f.Does(history.AddsLatency):
 			return false
@@ -31,7 +31,10 @@ func (r *Run) UntoldLoss(g *Grant, o *Op) bool {
 // end of the lease, its length decides.
 func (r *Run) leftNoTime(f *Fault, g *Grant, o *Op) bool {
 	over := f.last.T
-	if f.Until(r) > Pos(o.Ret) {
+	if f.Silent {
+		over = r.TimeOf(f.FeltUntil(r))
+	}
+	if f.FeltUntil(r) > Pos(o.Ret) {
 		over = o.Ret.T
 	}
 	var spare time.Duration

@@ -153,7 +153,7 @@ func (r *Run) blocksUntil(t *Tenure) time.Duration {
 
 // hindersUntil returns until when a fault may keep hosts from the lock.
 func (r *Run) hindersUntil(f *Fault) time.Duration {
-	end := r.TimeOf(f.Until(r))
+	end := r.TimeOf(f.FeltUntil(r))
 	switch {
 	case f.Does(history.ShiftsClock): // the clock may stay wrong, and leases with it
 		return Forever

@@ -336,7 +336,7 @@ func (r *Run) cannotHaveGranted(d *observationGap, g *Grant) bool {
 func (r *Run) FromRefusedAcquire(g *Grant) bool {
 	nodes := map[string]bool{}
 	for t := range r.ungranted[g.Host].meeting(g.Returned(), g.Returned()) {
-		if t.Lock == g.Lock {
+		if t.Lock == g.Lock && !r.mayBeResent(t.Set) {
 			sent := t.from()
 			if n := t.Set.Change.Sent; n > 0 { // the server may have run the command after the answer
 				sent = 2*n + 1

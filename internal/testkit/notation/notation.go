@@ -32,6 +32,7 @@ import (
 //	                           the fault hit operation a
 //	14 fault f1 slow start w1>n1 does=delays-messages,adds-latency
 //	                           the effects of a fault that only a search has
+//	14 fault f1 crash-node start n1 silent
 //	0 can {"permits":2}        what the hosts announce
 //	40 lost w1 | 40 exit w1
 //	90 ledger a ok 0->1        the ledger entry of operation a
@@ -215,6 +216,8 @@ func (n *notation) line(f []string) []*history.Event {
 				if value == "isolate" && e.Fault.Effects != nil {
 					e.Fault.Effects = append(e.Fault.Effects, history.IsolatesMaster)
 				}
+			case "silent":
+				e.Fault.Silent = true
 			case "does":
 				e.Fault.Effects = strings.Split(value, ",")
 			case "rate":
