@@ -36,6 +36,8 @@ type sabotage struct {
 	observed string
 	// leaks means that the links answer no PING, as if they were cut, but still carry data.
 	leaks bool
+	// answers means that only the links are sabotaged: a node dies, but they still answer dials.
+	answers bool
 }
 
 // allSabotages returns at least one sabotage for each simulated kind of fault. If a kind is not in sabotages,
@@ -43,7 +45,7 @@ type sabotage struct {
 func allSabotages(t *testing.T) []sabotage {
 	all := slices.Clone(sabotages)
 	for _, k := range faults.Kinds() {
-		if k.Real || slices.ContainsFunc(all, func(s sabotage) bool { return s.kind == k.Name && s.observed == "" }) {
+		if k.Real || slices.ContainsFunc(all, func(s sabotage) bool { return s.kind == k.Name && s.observed == "" && !s.answers }) {
 			continue
 		}
 		h := faults.Hammer{For: locks.Duration(time.Second), Weights: map[string]int{k.Name: 1}}
@@ -70,6 +72,13 @@ var sabotages = []sabotage{
 	{kind: "partition", keys: "hosts: [w1], nodes: [n1], direction: requests"},
 	{kind: "partition", keys: "hosts: [w1], nodes: [n1], direction: replies"},
 	{kind: "partition", keys: "hosts: [w1], nodes: [n1]", leaks: true},
+	{kind: "partition", keys: "hosts: [w1], nodes: [n1], silent: true"},
+	{kind: "partition", keys: "hosts: [w1], nodes: [n1], silent: true", leaks: true},
+	{kind: "crash-node", keys: "nodes: [n1], silent: true", answers: true},
+	{kind: "restart-node", keys: "nodes: [n1], down: 100ms, silent: true", answers: true},
+	{kind: "power-loss", keys: "nodes: [n1], silent: true", answers: true},
+	{kind: "failover", keys: "how: kill, silent: true", from: idleMoment, answers: true},
+	{kind: "failover", keys: "how: isolate, silent: true", from: idleMoment},
 	{kind: "hold", keys: "hosts: [w1], nodes: [n1]"},
 	{kind: "delay", keys: "hosts: [w1], nodes: [n1], latency: 200ms, jitter: 5ms"}, // a busy machine can delay a PING by less
 	{kind: "clock-jump", keys: "nodes: [n1], by: -2s", observed: "its clock jumped by 0s, expected -2s"},
@@ -178,8 +187,18 @@ func (c *sabotaged) nothing() (string, error) {
 func (c *sabotaged) PauseHost(context.Context, string) (string, error) { return c.nothing() }
 func (c *sabotaged) KillHost(context.Context, string) (string, error)  { return c.nothing() }
 func (c *sabotaged) PauseNode(context.Context, string) (string, error) { return c.nothing() }
-func (c *sabotaged) CrashNode(context.Context, string) (string, error) { return c.nothing() }
-func (c *sabotaged) CutPower(context.Context, string) (string, error)  { return c.nothing() }
+func (c *sabotaged) CrashNode(ctx context.Context, node string) (string, error) {
+	if c.answers {
+		return c.Cluster.CrashNode(ctx, node)
+	}
+	return c.nothing()
+}
+func (c *sabotaged) CutPower(ctx context.Context, node string) (string, error) {
+	if c.answers {
+		return c.Cluster.CutPower(ctx, node)
+	}
+	return c.nothing()
+}
 func (c *sabotaged) EvictKeys(context.Context, string) (string, error) { return c.nothing() }
 func (c *sabotaged) SlowNode(context.Context, string, time.Duration) (string, error) {
 	return c.nothing()
@@ -218,12 +237,21 @@ func (deafLink) Apply(context.Context, string, cluster.Rule) error              
 func (deafLink) Delay(context.Context, string, time.Duration, time.Duration) error { return nil }
 func (deafLink) Reset(context.Context) (int, error)                                { return 0, nil }
 
+func (l deafLink) Knock(ctx context.Context) (bool, error) {
+	return l.Link.(cluster.Knocker).Knock(ctx)
+}
+
 // leakingLink is a deafLink that does not answer probes, as if it were cut.
 type leakingLink struct{ deafLink }
 
 func (leakingLink) Probe(ctx context.Context) (time.Duration, error) {
 	<-ctx.Done()
 	return 0, ctx.Err()
+}
+
+func (leakingLink) Knock(ctx context.Context) (bool, error) {
+	<-ctx.Done()
+	return false, nil
 }
 
 // assess runs a scenario as chaos run does, and returns the result.
@@ -302,7 +330,7 @@ func TestSabotagedFaultsOnServers(t *testing.T) {
 	own := []string{"partition", "hold", "delay", "reset", "flush", "flush-scripts", "read-only", "cut-replication"}
 	t.Run("faults", func(t *testing.T) {
 		for _, s := range allSabotages(t) {
-			if !slices.Contains(own, s.kind) {
+			if !slices.Contains(own, s.kind) && !(s.answers && s.kind == "crash-node") {
 				continue
 			}
 			t.Run(s.String(), func(t *testing.T) {
