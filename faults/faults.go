@@ -31,8 +31,8 @@ type Spec struct {
 	Hosts []string `yaml:"hosts,omitempty"`
 	// The nodes that the fault affects. Faults of servers, such as pause-node, need this list. The network faults
 	// affect all nodes of the lock if the list is missing. A failover always affects the master. In place of a name
-	// such as n1, you can write a [role](scenarios.md#roles): minority, majority, replicas, all, or holder (a node
-	// that stores the lock).
+	// such as n1, you can write a [role](scenarios.md#roles): minority, majority, replicas, all, holder (a node
+	// that stores the lock), or machine (that node and its Sentinel).
 	Nodes []string `yaml:"nodes,omitempty"`
 	// The direction of a link fault: requests, replies or both (the default).
 	Direction string `yaml:"direction,omitempty"`

@@ -17,6 +17,14 @@ import (
 // it stands for any host, and in the hosts of a Spec for the host that has reached this trigger.
 const Holder = "holder"
 
+// Machine is like the node Holder, together with the Sentinel on its machine.
+const Machine = "machine"
+
+// isAimed reports whether the targets of a fault are known only when it starts.
+func (s Spec) isAimed() bool {
+	return slices.Contains(s.Hosts, Holder) || slices.Contains(s.Nodes, Holder) || slices.Contains(s.Nodes, Machine)
+}
+
 // LockIn names the key of the lock and the nodes that can keep it. Call it before Run if a fault
 // has the target Holder.
 func (s *Schedule) LockIn(key string, nodes []string) { s.lockKey, s.lockNodes = key, nodes }
@@ -163,12 +171,13 @@ func isClosed(c <-chan struct{}) bool {
 	}
 }
 
-// withHolder replaces Holder among the targets by a name, which then comes first.
+// withHolder replaces Holder and Machine among the targets by a name, which then comes first.
 func withHolder(targets []string, name string) []string {
-	if !slices.Contains(targets, Holder) {
+	isRole := func(t string) bool { return t == Holder || t == Machine }
+	if !slices.ContainsFunc(targets, isRole) {
 		return targets
 	}
-	return append([]string{name}, slices.DeleteFunc(slices.Clone(targets), func(t string) bool { return t == Holder || t == name })...)
+	return append([]string{name}, slices.DeleteFunc(slices.Clone(targets), func(t string) bool { return isRole(t) || t == name })...)
 }
 
 // aim replaces the target Holder of a fault by a node, and creates the fault.
@@ -177,12 +186,16 @@ func (s *Schedule) aim(f *scheduledFault) error {
 		return nil
 	}
 	spec := f.spec
-	if slices.Contains(spec.Nodes, Holder) {
+	if slices.Contains(spec.Nodes, Holder) || slices.Contains(spec.Nodes, Machine) {
 		ctx, cancel := context.WithTimeout(s.ctx, actionLimit)
 		defer cancel()
 		node, err := s.holder(ctx, f)
 		if err != nil {
 			return fmt.Errorf("find the server that has the lock: %w", err)
+		}
+		if sentinel := "s" + node[1:]; slices.Contains(spec.Nodes, Machine) && slices.Contains(spec.members.nodes, sentinel) {
+			others := slices.DeleteFunc(slices.Clone(spec.Nodes), func(n string) bool { return n == sentinel })
+			spec.Nodes = append(others, sentinel)
 		}
 		spec.Nodes = withHolder(spec.Nodes, node)
 	}

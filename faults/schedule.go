@@ -131,7 +131,7 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 		if isPoint(&spec.From) || isPoint(&spec.Until) || spec.AwaitWrite > 0 {
 			s.atPoints = append(s.atPoints, s.faults[i])
 		}
-		if !slices.Contains(spec.Nodes, Holder) && !slices.Contains(spec.Hosts, Holder) { // otherwise aim creates the fault when it starts
+		if !spec.isAimed() { // otherwise aim creates the fault when it starts
 			s.faults[i].fault = kind.make(c, spec, id)
 		}
 	}

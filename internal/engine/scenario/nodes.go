@@ -116,7 +116,7 @@ func (s *Scenario) usesPeerLinks() bool {
 	return slices.ContainsFunc(s.Faults, func(f faults.Spec) bool {
 		kind, _ := faults.Of(f)
 		isSplit := kind.Link() && f.How != ""
-		return isSplit || slices.ContainsFunc(f.Hosts, isNode)
+		return isSplit || f.Silent && !kind.Link() || slices.ContainsFunc(f.Hosts, isNode)
 	})
 }
 

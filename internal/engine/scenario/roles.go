@@ -10,20 +10,21 @@ import (
 
 // Roles stand for lock nodes in a fault, so that one scenario runs on every topology.
 const (
-	RoleHolder   = faults.Holder // a server that has the lock when the fault starts
-	RoleMinority = "minority"    // the last nodes: as many as possible, but fewer than half
-	RoleMajority = "majority"    // all nodes outside the minority
-	RoleReplicas = "replicas"    // the nodes that begin as replicas
+	RoleHolder   = faults.Holder  // a server that has the lock when the fault starts
+	RoleMachine  = faults.Machine // that server and its Sentinel
+	RoleMinority = "minority"     // the last nodes: as many as possible, but fewer than half
+	RoleMajority = "majority"     // all nodes outside the minority
+	RoleReplicas = "replicas"     // the nodes that begin as replicas
 	RoleAll      = "all"
 )
 
-var roles = []string{RoleHolder, RoleMinority, RoleMajority, RoleReplicas, RoleAll}
+var roles = []string{RoleHolder, RoleMachine, RoleMinority, RoleMajority, RoleReplicas, RoleAll}
 
 // Topology returns the lock system. For an external host, it is a system with the same nodes.
 func (l Lock) Topology() locks.System { return (&Scenario{Lock: l}).system() }
 
 // NodesIn returns the nodes that a role stands for in a kind of fault. Any other name stands for
-// itself. RoleHolder stays if its node is known only during the run.
+// itself. RoleHolder and RoleMachine stay if their node is known only during the run.
 func (s *Scenario) NodesIn(role string, kind faults.Kind) []string {
 	sys, data := s.system(), s.DataNodes()
 	var sentinels []string
@@ -43,6 +44,10 @@ func (s *Scenario) NodesIn(role string, kind faults.Kind) []string {
 	}
 	half := func(list []string) int { return min(len(list), len(list)/2+1) }
 	switch role {
+	case RoleMachine:
+		if len(sentinels) == 0 {
+			return s.NodesIn(RoleHolder, kind)
+		}
 	case RoleHolder:
 		if len(data) == 1 || sys.Service != "" { // every member of a cluster has the lock
 			return data[:1]
@@ -87,6 +92,9 @@ func (s *Scenario) placed(f faults.Spec) []string {
 // possibleNodes returns every node that a fault may hit.
 func (s *Scenario) possibleNodes(f faults.Spec) []string {
 	nodes := s.placed(f)
+	if slices.Contains(nodes, RoleMachine) {
+		return slices.Concat(s.NodeNames(), slices.DeleteFunc(slices.Clone(nodes), isRole))
+	}
 	if i := slices.Index(nodes, RoleHolder); i >= 0 {
 		return slices.Concat(nodes[:i], s.DataNodes(), nodes[i+1:])
 	}
