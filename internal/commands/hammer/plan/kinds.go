@@ -75,9 +75,9 @@ var (
 		About: "A minority of the servers is unreachable when the holder asks for the lock. Then the clock of a server with the lock jumps forward.",
 	}, ClockJump)
 	Crash = withoutAddress(Kind{
-		Name: "crash", Row: "a server dies", Noun: "dead server", Did: "died", Default: true, Repaired: true, Replaces: true,
-		About: "A server with the lock is killed. It stays down until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
-		size:  beyondHold, lasts: untilRepair, specs: ofServer("crash-node"),
+		Name: "crash", Row: "a server dies", Noun: "dead server", Did: "died", Default: true, Repaired: true, Replaces: true, Silences: true,
+		About: "The machine of a server with the lock dies, with its Sentinel, and answers nothing. It stays down until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
+		size:  beyondHold, lasts: untilRepair, specs: crash,
 	})
 	LaggingCrash = &Kind{
 		Name: "lagging-crash", Row: "a master dies, replicas lag", Did: "died before its replicas had the lock", Default: true, Repaired: true, Alone: true,
@@ -88,8 +88,8 @@ var (
 	}
 	ServerPause = withoutAddress(Kind{
 		Name: "server-pause", Row: "a server hangs", Noun: "hung server", Did: "hung", Default: true, Repaired: true, Replaces: true, Silences: true,
-		About: "A server with the lock stops, and its connections stay open. It hangs until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
-		size:  beyondHold, lasts: untilRepair, specs: ofServer("pause-node"),
+		About: "A server with the lock stops, with its Sentinel, and its connections stay open. It hangs until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
+		size:  beyondHold, lasts: untilRepair, specs: serverPause,
 	})
 	Delay = &Kind{
 		Name: "delay", Row: "a server is slow", Noun: "slow server", Did: "was slow", Repaired: true,

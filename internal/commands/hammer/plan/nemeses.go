@@ -112,7 +112,8 @@ func (d *draft) direction() string {
 }
 
 func (d *draft) partition() []spec {
-	return d.lasting(d.onLinks(spec{Kind: "partition", Direction: d.direction()}))
+	direction := d.direction()
+	return d.lasting(d.onLinks(spec{Kind: "partition", Direction: direction, Silent: direction == string(cluster.Both)}))
 }
 
 // isolate may leave one worker on the side of the server.
@@ -120,7 +121,7 @@ func (d *draft) isolate() []spec {
 	if d.oneIn(2) {
 		return d.partition()
 	}
-	return d.lasting(spec{Kind: "partition", How: "split", Hosts: []string{oneOf(d.rng, d.Workers...)}, Nodes: d.itself()})
+	return d.lasting(spec{Kind: "partition", How: "split", Silent: true, Hosts: []string{oneOf(d.rng, d.Workers...)}, Nodes: d.itself()})
 }
 
 func (d *draft) lateMessages() []spec {
@@ -216,7 +217,7 @@ func (d *draft) hang() []spec {
 		return d.lateMessages()
 	}
 	d.occupy(d.length)
-	return d.lasting(spec{Kind: "pause-node", Nodes: d.itself()})
+	return d.lasting(spec{Kind: "pause-node", Nodes: d.withSentinel()})
 }
 
 func (d *draft) crash() []spec {
@@ -225,7 +226,18 @@ func (d *draft) crash() []spec {
 	}
 	d.length = max(d.length, d.on.Down)
 	d.occupy(d.length)
-	return d.lasting(spec{Kind: "crash-node", Nodes: d.itself()})
+	if d.oneIn(2) { // only the process dies, so its machine refuses
+		return d.lasting(spec{Kind: "crash-node", Nodes: d.itself()})
+	}
+	return d.lasting(spec{Kind: "crash-node", Nodes: d.withSentinel(), Silent: true})
+}
+
+// withSentinel returns the server, and the Sentinel that runs beside it.
+func (d *draft) withSentinel() []string {
+	if sentinel := "s" + d.machine[1:]; d.isStore() && slices.Contains(d.Servers, sentinel) {
+		return []string{d.machine, sentinel}
+	}
+	return d.itself()
 }
 
 func (d *draft) restart() []spec {

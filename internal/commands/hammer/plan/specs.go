@@ -52,7 +52,7 @@ func (f Fault) Specs(try int, t Times, on Target) []faults.Spec {
 	return specs
 }
 
-var holder = []string{faults.Holder}
+var holder, machine = []string{faults.Holder}, []string{faults.Machine}
 
 func duration(d time.Duration) locks.Duration { return locks.Duration(d) }
 
@@ -68,7 +68,9 @@ func (f Fault) afterRead() faults.Trigger {
 // inHold lets a fault strike a server at the moment of f, while the holder works on. A watched fault strikes when the
 // work is done and the lock is not yet released, so that no work hides a part of the outage.
 func (f Fault) inHold(s spec, t Times) spec {
-	s.Nodes = holder
+	if s.Nodes == nil {
+		s.Nodes = holder
+	}
 	if f.IsWatched {
 		s.From = faults.On(faults.Point{Host: faults.Holder, Do: history.Release, Before: true, Nth: 1 + f.Rounds}).StartingAt(f.At)
 		return s
@@ -80,17 +82,21 @@ func (f Fault) inHold(s spec, t Times) spec {
 }
 
 // untilRival lets the fault of a server last until a rival has worked, or if it is watched, each worker. A failover may
-// need a second election, so it gets twice its time.
+// need a second election, so it gets twice its time. The timeouts of a silent server already leave that room.
 func (f Fault) untilRival(s spec, t Times, on Target) spec {
 	linger, longest := t.linger(), max(f.Size, t.Hold())
 	if f.IsWatched {
 		linger, longest = t.watch(f.Kind)
 	}
-	if on.HasSentinel && s.Kind == "pause-node" { // a worker that writes again has left the hung master
+	if on.HasSentinel && slices.Equal(s.Nodes, machine) { // a worker that writes again has left the silent master
 		linger = min(linger, t.linger()+t.Rest)
 	}
 	if on.FailsOver {
-		longest += 2 * (t.Failover + grace + t.Work)
+		elections := 2
+		if f.IsWatched && f.Kind.Silences {
+			elections = 1
+		}
+		longest += time.Duration(elections) * (t.Failover + grace + t.Work)
 	}
 	s.For, s.Linger = duration(longest), duration(linger)
 	return f.inHold(s, t)
@@ -121,7 +127,7 @@ func lateWrite(f Fault, _ Times, on Target) []spec {
 	return []spec{
 		f.late(spec{Kind: "hold", Nodes: []string{cluster.Resource}, Direction: string(cluster.Requests)}),
 		{Kind: "reset", Hosts: holder, From: f.beforeWrite()},
-		f.late(spec{Kind: "partition"}),
+		f.late(spec{Kind: "partition", Silent: true}),
 	}
 }
 
@@ -134,7 +140,8 @@ func restart(f Fault, t Times, on Target) []spec {
 }
 
 // minorityCut cuts the minority off while the lock is free, and lets other faults strike the next holder. A client
-// that waits for each server gets its lock only at the end of the cut, so less of its lease is left.
+// that waits for each server gets its lock only at the end of the cut, so less of its lease is left. The cut is not
+// silent, because TCP would then give the holder its missing votes afterwards.
 func minorityCut(f Fault, t Times, then []spec) []spec {
 	cut := spec{
 		Kind: "partition", Nodes: []string{"minority"}, For: duration(t.cut()), Until: nextRead,
@@ -161,10 +168,12 @@ func clockJump(f Fault, t Times, on Target) []spec {
 	return specs
 }
 
-func ofServer(fault string) func(Fault, Times, Target) []spec {
-	return func(f Fault, t Times, on Target) []spec {
-		return []spec{f.untilRival(spec{Kind: fault, Settle: on.HasSentinel}, t, on)}
-	}
+func crash(f Fault, t Times, on Target) []spec {
+	return []spec{f.untilRival(spec{Kind: "crash-node", Nodes: machine, Silent: true, Settle: on.HasSentinel}, t, on)}
+}
+
+func serverPause(f Fault, t Times, on Target) []spec {
+	return []spec{f.untilRival(spec{Kind: "pause-node", Nodes: machine, Settle: on.HasSentinel}, t, on)}
 }
 
 // laggingCrash cuts the replicas off before the first grant, see Start. A later cut could leave them the lock of an
@@ -176,9 +185,13 @@ func laggingCrash(f Fault, t Times, on Target) []spec {
 		lag += t.Work
 	}
 	f.At /= 2 // the first holder, because with long work, the second could come after the lag
+	death := spec{Kind: "crash-node"} // rivals that hang at a silent machine would hide the second holder
+	if f.IsWatched {
+		death.Nodes, death.Silent = machine, true
+	}
 	return []spec{
 		{Kind: "cut-replication", Nodes: []string{"replicas"}, From: faults.At(0), For: duration(lag)},
-		f.untilRival(spec{Kind: "crash-node"}, t, on),
+		f.untilRival(death, t, on),
 	}
 }
 
@@ -195,7 +208,7 @@ func delay(f Fault, t Times, on Target) []spec {
 }
 
 func partition(f Fault, t Times, on Target) []spec {
-	return []spec{f.untilRival(spec{Kind: "partition", How: "split", Hosts: holder, Settle: on.HasSentinel}, t, on)}
+	return []spec{f.untilRival(spec{Kind: "partition", How: "split", Hosts: holder, Silent: true, Settle: on.HasSentinel}, t, on)}
 }
 
 func failover(f Fault, t Times, on Target) (all []spec) {

@@ -162,6 +162,8 @@ func nounOf(f *facts.Fault) string {
 		return fmt.Sprintf("a jump of the wall clock of %s (%s %s, later %s)", f.Targets[0], duration.Seconds(by.Abs()), there, back)
 	case len(f.Targets) == 1:
 		return k.Noun + " (" + strings.Replace(f.Targets[0], ">", " to ", 1) + ")"
+	case len(f.Targets) > 1 && !k.Link():
+		return k.Noun + " (" + plural.List(f.Targets, "and") + ")"
 	case len(f.Targets) > 1:
 		return k.Noun + " on " + plural.Count(len(f.Targets), "link")
 	}

@@ -86,7 +86,7 @@ func (c *analyser) struckServer(f *fault) string {
 		return "The network split"
 	}
 	server := "A server"
-	if targets := f.strike().Targets; len(targets) == 1 && f.kind != plan.Delay {
+	if targets := f.strike().Targets; len(targets) > 0 && f.kind != plan.Delay {
 		server = "The server " + targets[0]
 	}
 	return server + " " + f.kind.Did

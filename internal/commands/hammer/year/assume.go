@@ -42,7 +42,7 @@ var (
 	Death = &Fault{
 		Name: "deaths", Noun: "death", Did: "dies until its repair", Lasts: "a dead server takes %s to replace",
 		Source: `the rate: J. Dean, "Designs, Lessons and Advice from Building Large Distributed Systems" (2009); the length: ` + ourGuess,
-		usual:  Assumption{Rate: 2, Length: 15 * time.Minute}, specs: strike.crash,
+		usual:  Assumption{Rate: 2, Length: 15 * time.Minute}, specs: strike.death,
 	}
 	Crash = &Fault{
 		Name: "crashes", Noun: "crash", Did: "crashes, and is back at once", Lasts: "a crashed server takes %s to start", Source: ourGuess,

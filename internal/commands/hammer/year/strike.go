@@ -39,6 +39,13 @@ func (s strike) lasting(f spec) spec {
 // down is how long a stopped server stays away.
 func (s strike) down() time.Duration { return max(s.length, s.lock.Setup.RestartDelay) }
 
+func (s strike) death() []spec {
+	all := s.crash()
+	all[0].Silent = true
+	return all
+}
+
+// crash ends only the processes, so their machine refuses connections.
 func (s strike) crash() []spec {
 	s.length = s.down()
 	return []spec{s.lasting(spec{Kind: "crash-node", Nodes: s.servers()})}
@@ -51,15 +58,15 @@ func (s strike) cut() []spec {
 	if s.lock.System.Replicas > 0 {
 		peers = slices.DeleteFunc(s.in.NodeNames(), func(name string) bool { return slices.Contains(s.servers(), name) })
 	}
-	all := []spec{s.lasting(spec{Kind: "partition", Hosts: slices.Concat(s.in.HostNames(), peers), Nodes: s.servers(), Optional: true})}
+	all := []spec{s.lasting(spec{Kind: "partition", Silent: true, Hosts: slices.Concat(s.in.HostNames(), peers), Nodes: s.servers(), Optional: true})}
 	if peers != nil {
-		all = append(all, s.lasting(spec{Kind: "partition", Hosts: s.servers(), Nodes: peers, Optional: true}))
+		all = append(all, s.lasting(spec{Kind: "partition", Silent: true, Hosts: s.servers(), Nodes: peers, Optional: true}))
 	}
 	return all
 }
 
 func (s strike) split() []spec {
-	return []spec{s.lasting(spec{Kind: "partition", How: "split", Hosts: []string{s.worker}, Nodes: s.servers(), Optional: true})}
+	return []spec{s.lasting(spec{Kind: "partition", Silent: true, How: "split", Hosts: []string{s.worker}, Nodes: s.servers(), Optional: true})}
 }
 
 func (s strike) jump() []spec {

@@ -255,8 +255,13 @@ func (d *draft) add(f faults.Spec, from faults.Trigger) {
 	d.Faults = append(d.Faults, f)
 }
 
-// lasting adds a fault that stays. In a way of the search, it may end at until, when all is decided.
+// lasting adds a fault that stays. In a way of the search, it may end at until, when all is decided. A lasting death or
+// cut is silent, and a machine that dies or hangs takes its Sentinel.
 func (d *draft) lasting(f faults.Spec, from, until faults.Trigger) {
+	f.Silent = f.Kind == "crash-node" || f.Kind == "partition" || f.How == "isolate"
+	if (f.Kind == "crash-node" || f.Kind == "pause-node") && slices.Equal(f.Nodes, []string{scenario.RoleHolder}) {
+		f.Nodes = []string{scenario.RoleMachine}
+	}
 	f.For = locks.Duration(d.length)
 	if d.stepped {
 		f.Until = until

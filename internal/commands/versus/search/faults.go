@@ -127,6 +127,7 @@ func plannedFailover(d *draft) {
 	switch {
 	case d.lock.HasStandby(): // a switchover stops the primary, and then promotes the standby
 		dies(d)
+		d.Faults[len(d.Faults)-1].Silent = false
 		return
 	case d.lock.System.OneAddress:
 		d.movesLagging("demoted", d.holding)
