@@ -12,7 +12,7 @@ import (
 )
 
 // wireVersion is the version of this protocol. The client and the agent must have the same version.
-const wireVersion = "2"
+const wireVersion = "3"
 
 // The paths of an agent. They do not change with wireVersion.
 const (

@@ -87,12 +87,17 @@ type Machine struct {
 	Redis  string `json:"redis"`
 	// Clock is the method for setting clocks. It is absent if no fault of the run changes a clock.
 	Clock string `json:"clock,omitempty"`
+	// AcceptsDials is set if the system cannot make a dead or cut-off machine silent.
+	AcceptsDials bool `json:"accepts_dials,omitempty"`
 	// Postgres is the version of PostgreSQL. It is absent if no run of the batch used it.
 	Postgres string `json:"postgres,omitempty"`
 	// Services has the name and version of each lock service besides Redis, by its kind. A run has only its own.
 	Services map[string]string `json:"services,omitempty"`
 	Modules  map[string]string `json:"modules"`
 }
+
+// NotSilent is the sentence of an answer for Machine.AcceptsDials.
+const NotSilent = "This system cannot drop packets without root, so a dead or cut-off machine still accepted connections. Real outages can be much longer: test on Linux."
 
 // Commit is the commit of the program. The linker sets it (-ldflags -X), for builds without version
 // control information.

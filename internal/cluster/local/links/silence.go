@@ -38,7 +38,7 @@ func (l *Link) Knock(ctx context.Context) (answered bool, err error) {
 		addr = l.front.Addr().String()
 	}
 	l.mu.Unlock()
-	if answered, err = knock(ctx, addr); answered && !canDeafen() {
+	if answered, err = knock(ctx, addr); answered && !CanSilence() {
 		return true, errors.ErrUnsupported
 	}
 	return answered, err
@@ -59,15 +59,15 @@ func knock(ctx context.Context, addr string) (answered bool, err error) {
 	return false, fmt.Errorf("dial %s: %w", addr, err)
 }
 
-// canDeafen tries it, because some sandboxes accept the socket option and ignore it.
-var canDeafen = sync.OnceValue(func() bool {
+// CanSilence reports whether this system lets a link ignore dials. It tries, because some sandboxes accept the socket option and ignore it.
+var CanSilence = sync.OnceValue(func() bool {
 	listener, err := Listen("127.0.0.1:0")
 	if err != nil {
 		return false
 	}
 	defer listener.Close()
 	setDeaf(listener, true)
-	ctx, cancel := context.WithTimeout(context.Background(), 200*time.Millisecond)
+	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Millisecond)
 	defer cancel()
 	answered, _ := knock(ctx, listener.Addr().String())
 	return !answered

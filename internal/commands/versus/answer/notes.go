@@ -7,6 +7,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 )
 
@@ -67,6 +68,9 @@ func limits(t *result.Table) []string {
 	s, isReal := t.Settings, t.World != scenario.Simulation
 	all := []string{fmt.Sprintf("Outages use %s of work on a counter. A lasting fault is repaired after a lease, a failover and the timeouts of the clients would be over. "+
 		"A delayed request can then still take the lock for a client that has given up.", s.Work)}
+	if t.Machine.AcceptsDials {
+		all = append(all, results.NotSilent)
+	}
 	if s.TTL < column.RedsyncTTL {
 		all = append(all, fmt.Sprintf("The TTL of %s is shorter than in production (redsync's default is %s). An outage that waits for a lease grows with it: set --ttl.", s.TTL, column.RedsyncTTL))
 	}
