@@ -33,7 +33,16 @@ func dies(d *draft) {
 		d.dropConnections()
 		return
 	}
-	d.lasting(on("crash-node", d.pickServer()), d.stopping, d.unlessReplaced(w1Released))
+	d.kill(d.pickServer(), d.unlessReplaced(w1Released))
+}
+
+// kill lets the machine of a server die. Rivals that hang at it can miss a lost lock, so another way kills only the process.
+func (d *draft) kill(server string, until faults.Trigger) {
+	d.lasting(on("crash-node", server), d.stopping, until)
+	if d.way.alsoIf(d.lock.System.Replicas > 0, "only the server's process dies") {
+		f := &d.Faults[len(d.Faults)-1]
+		f.Nodes, f.Silent = []string{server}, false
+	}
 }
 
 // unlessReplaced returns the step at which a server comes back. A master stays away for the whole
@@ -50,7 +59,7 @@ func diesUnreplicated(d *draft) {
 	if d.lock.System.OneAddress {
 		d.dropConnections()
 	} else {
-		d.lasting(on("crash-node", scenario.RoleHolder), d.stopping, until)
+		d.kill(scenario.RoleHolder, until)
 	}
 	lag := on("cut-replication", scenario.RoleReplicas)
 	switch {
@@ -126,7 +135,7 @@ func plannedFailover(d *draft) {
 	f := faults.Spec{Kind: "failover", How: "command", For: locks.Duration(d.settings.Margin())}
 	switch {
 	case d.lock.HasStandby(): // a switchover stops the primary, and then promotes the standby
-		dies(d)
+		d.lasting(on("crash-node", scenario.RoleHolder), d.stopping, afterItsTime)
 		d.Faults[len(d.Faults)-1].Silent = false
 		return
 	case d.lock.System.OneAddress:
