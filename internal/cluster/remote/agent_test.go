@@ -156,6 +156,19 @@ func TestPeers(t *testing.T) {
 	if n, err := l.Reset(deadline(t)); err != nil || n == 0 {
 		t.Errorf("reset %d connections: %v", n, err)
 	}
+	if err := l.Apply(deadline(t), "silence", cluster.Rule{Direction: cluster.Both, Silent: true}); err != nil {
+		t.Fatal(err)
+	}
+	set("three")
+	soon, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+	defer cancel()
+	if _, err := l.Probe(soon); err == nil || copied("three") {
+		t.Errorf("a silent link carries data: the probe got %v", err)
+	}
+	if err := l.Lift(deadline(t), "silence"); err != nil {
+		t.Fatal(err)
+	}
+	stalltest.Until(t, "the replica has the third value", func() bool { return copied("three") })
 	if err := c.Close(); err != nil {
 		t.Error(err)
 	}
