@@ -33,15 +33,18 @@ func dies(d *draft) {
 		d.dropConnections()
 		return
 	}
-	d.kill(d.pickServer(), d.unlessReplaced(w1Released))
+	d.stop("crash-node", d.pickServer(), d.unlessReplaced(w1Released))
 }
 
-// kill lets the machine of a server die. Rivals that hang at it can miss a lost lock, so another way kills only the process.
-func (d *draft) kill(server string, until faults.Trigger) {
-	d.lasting(on("crash-node", server), d.stopping, until)
-	if d.way.alsoIf(d.lock.System.Replicas > 0, "only the server's process dies") {
-		f := &d.Faults[len(d.Faults)-1]
-		f.Nodes, f.Silent = []string{server}, false
+// stop lets the machine of a server die or hang. Rivals that wait for it can miss a lost lock, so another way hits only
+// the process.
+func (d *draft) stop(kind, server string, until faults.Trigger) {
+	f := on(kind, server)
+	d.lasting(f, d.stopping, until)
+	isDifferent := d.lock.System.Sentinels > 0 || kind == "crash-node" && d.lock.System.Replicas > 0
+	if d.way.alsoIf(isDifferent, "only the server's process fails, not its machine") {
+		last := &d.Faults[len(d.Faults)-1]
+		last.Nodes, last.Silent = f.Nodes, false
 	}
 }
 
@@ -59,7 +62,7 @@ func diesUnreplicated(d *draft) {
 	if d.lock.System.OneAddress {
 		d.dropConnections()
 	} else {
-		d.kill(scenario.RoleHolder, until)
+		d.stop("crash-node", scenario.RoleHolder, until)
 	}
 	lag := on("cut-replication", scenario.RoleReplicas)
 	switch {
@@ -174,7 +177,7 @@ func hangs(d *draft) {
 	}
 	d.pickPhase(0)
 	d.pickLength()
-	d.lasting(on("pause-node", scenario.RoleHolder), d.stopping, d.unlessReplaced(w1Releases))
+	d.stop("pause-node", scenario.RoleHolder, d.unlessReplaced(w1Releases))
 }
 
 // isSlow delays the links. The fault slow exists only for Redis, and steady traffic would overload it.
