@@ -247,7 +247,7 @@ func (c *Column) account(chosen []string) {
 		}
 		for _, source := range t.sources {
 			line := source.Line(name) + c.whyNotTried(name, ran)
-			differs := source[name] != "" && source[name] != ran.Get(name)
+			differs := source[name] != "" && source[name] != valueInRuns(name, ran)
 			if differs && !slices.Contains(t.NotTried, line) {
 				t.NotTried = append(t.NotTried, line)
 			}
@@ -255,10 +255,28 @@ func (c *Column) account(chosen []string) {
 	}
 }
 
+// valueInRuns returns "" for a setting whose default does something that the runs lack.
+func valueInRuns(name string, ran redisconf.Config) string {
+	if name == redisconf.Save || name == redisconf.StopOnError {
+		return ran[name]
+	}
+	return ran.Get(name)
+}
+
+// neverMet has the settings that act only on an event that no run has.
+var neverMet = map[string]string{
+	redisconf.StopOnError:   "no snapshot fails",
+	redisconf.LoadTruncated: "no file ends within a command",
+	redisconf.MaxClients:    "the runs have few clients",
+	redisconf.BusyThreshold: "no script is slow",
+}
+
 func (c *Column) whyNotTried(name string, ran redisconf.Config) string {
 	switch {
 	case ran[name] != "":
 		return " (ran with " + strings.TrimPrefix(ran.Line(name), name+" ") + ")"
+	case neverMet[name] != "":
+		return " (" + neverMet[name] + ")"
 	case name == redisconf.Save:
 		return " (snapshots count as no persistence)"
 	case name == redisconf.Policy:

@@ -13,6 +13,7 @@ func writeConfs(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
 		"redis.conf":    "requirepass hush\ndir /hush\nsave 60 1\nmaxmemory 2gb\nmaxmemory-policy volatile-ttl\nmin-slaves-to-write 1\nmin-slaves-max-lag 5\n",
+		"disk.conf":     "save 3600 1 300 100 60 10000\nstop-writes-on-bgsave-error yes\nlua-time-limit 100\nmaxclients 10000\nrepl-timeout 5\n",
 		"sentinel.conf": "sentinel monitor hush hush.invalid 6379 1\nsentinel down-after-milliseconds hush 10000\nsentinel known-replica hush hush.invalid 6380\n",
 	} {
 		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
@@ -34,6 +35,8 @@ func TestSettingsTaken(t *testing.T) {
 			"maxmemory 2gb, maxmemory-policy volatile-lru, min-replicas-to-write 1, min-replicas-max-lag 5, down-after-milliseconds 10000", "num-slaves 1",
 			"read, not tried: save 60 1 (snapshots count as no persistence), maxmemory-policy volatile-ttl (ran with volatile-lru), quorum 1 (ran with 2).",
 		},
+		"sentinel:config=disk.conf": {"read, not tried: save 3600 1 300 100 60 10000 (snapshots count as no persistence), " +
+			"stop-writes-on-bgsave-error yes (no snapshot fails), busy-reply-threshold 100 (no script is slow), repl-timeout 5."},
 		fromFiles + ":hardened:replicas=3":                {"maxmemory-policy noeviction, min-replicas-to-write 1, min-replicas-max-lag 1", "num-slaves 3", "a restart waits 13s"},
 		fromFiles + ":min-slaves-max-lag=0":               {"min-replicas-to-write 1 (ran with 0)"},
 		"single:appendonly=no:hardened":                   {"with: appendonly no"},

@@ -23,7 +23,7 @@ var (
 	// sentinelLine matches a line that only a sentinel.conf or a reply of a Sentinel has.
 	sentinelLine = lazy.Compile(`(?i)^sentinel\s|num-other-sentinels`)
 	// ofRedis matches common settings, which tell a file of Redis from that of another program.
-	ofRedis = lazy.Compile(`^(bind|port|dir|daemonize|databases|dbfilename|logfile|requirepass|masterauth|maxclients|protected-mode|` +
+	ofRedis = lazy.Compile(`^(bind|port|dir|daemonize|databases|dbfilename|logfile|requirepass|masterauth|protected-mode|` +
 		`loadmodule|rename-command|notify-keyspace-events|sentinel|(tcp-|tls-|aof-|rdb|repl|slave|cluster-|lazyfree-|maxmemory-|unixsocket).*)$`)
 )
 

@@ -23,6 +23,10 @@ const (
 	AppendFsync     = "appendfsync"
 	NoSyncOnRewrite = "no-appendfsync-on-rewrite"
 	Save            = "save"
+	StopOnError     = "stop-writes-on-bgsave-error"
+	LoadTruncated   = "aof-load-truncated"
+	MaxClients      = "maxclients"
+	BusyThreshold   = "busy-reply-threshold"
 	MaxMemory       = "maxmemory"
 	Policy          = "maxmemory-policy"
 	MinReplicas     = "min-replicas-to-write"
@@ -54,6 +58,10 @@ var settings = []setting{
 	{name: AppendFsync, usual: "everysec", parse: oneOf("always", "everysec", "no")},
 	{name: NoSyncOnRewrite, usual: "no", parse: yesOrNo},
 	{name: Save, usual: "3600 1 300 100 60 10000", parse: savePoints},
+	{name: StopOnError, usual: "yes", parse: yesOrNo},
+	{name: LoadTruncated, usual: "yes", parse: yesOrNo},
+	{name: MaxClients, usual: "10000", parse: atLeast(1)},
+	{name: BusyThreshold, oldName: "lua-time-limit", usual: "5000", parse: atLeast(0)},
 	{name: MaxMemory, usual: "0", parse: memory},
 	{name: Policy, usual: "noeviction", parse: oneOf("noeviction", "allkeys-lru", "allkeys-lfu", "allkeys-lrm", "allkeys-random",
 		"volatile-lru", "volatile-lfu", "volatile-lrm", "volatile-random", "volatile-ttl")},
@@ -61,7 +69,16 @@ var settings = []setting{
 	{name: MaxLag, oldName: "min-slaves-max-lag", usual: "10", parse: atLeast(0)},
 	{name: Priority, oldName: "slave-priority", usual: "100", parse: atLeast(0)},
 	{name: ReadOnly, oldName: "slave-read-only", usual: "yes", parse: yesOrNo},
+	{name: "replica-serve-stale-data", oldName: "slave-serve-stale-data", usual: "yes", parse: yesOrNo},
+	{name: "replica-ignore-maxmemory", oldName: "slave-ignore-maxmemory", usual: "yes", parse: yesOrNo},
+	{name: "repl-disable-tcp-nodelay", usual: "no", parse: yesOrNo},
+	{name: "repl-diskless-sync-delay", usual: "5", parse: atLeast(0)},
+	{name: "repl-timeout", usual: "60", parse: atLeast(1)},
+	{name: "shutdown-timeout", usual: "10", parse: atLeast(0)},
 	{name: ClusterEnabled, usual: "no", parse: yesOrNo},
+	{name: "cluster-require-full-coverage", usual: "yes", parse: yesOrNo},
+	{name: "cluster-replica-no-failover", oldName: "cluster-slave-no-failover", usual: "no", parse: yesOrNo},
+	{name: "cluster-replica-validity-factor", oldName: "cluster-slave-validity-factor", usual: "10", parse: atLeast(0)},
 	{name: NodeTimeout, usual: "15000", parse: atLeast(0)},
 	{name: DownAfter, usual: "30000", parse: atLeast(1), ofMaster: true},
 	{name: FailoverTimeout, usual: "180000", parse: atLeast(1), ofMaster: true},
