@@ -15,6 +15,9 @@ public class Hostkit {
 
 		public long option(String name, long absent) { return options().containsKey(name) ? Long.parseLong(options().get(name)) : absent; }
 
+		/** Reports whether chaos explore passes the commands on one at a time. */
+		public boolean stepped() { return line.contains("\"stepped\":true"); }
+
 		/** Returns the name of the master, or "" without Sentinels. */
 		public String master() { return field(line, "master"); }
 

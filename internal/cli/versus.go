@@ -94,7 +94,7 @@ func (f *versusFlags) command() *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.flags, f.jobsGiven = cmd.Flags(), cmd.Flags().Changed("jobs")
 			f.options.MaySimulate = !cmd.Flags().Changed("on")
-			f.options.DownAfterGiven = cmd.Flags().Changed("down-after")
+			f.options.TTLGiven, f.options.DownAfterGiven = cmd.Flags().Changed("ttl"), cmd.Flags().Changed("down-after")
 			c, err := f.plan(func(command []string) error { return hostcmd.CheckTyped(cmd.Context(), command) })
 			if err != nil {
 				return exit.Usage(err)

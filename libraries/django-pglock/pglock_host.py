@@ -2,8 +2,9 @@
 from __future__ import annotations
 
 import contextlib
+import io
 import sys
-from typing import Any, Callable, Optional
+from typing import Any, Callable, Optional, cast
 
 import django
 from django.conf import settings
@@ -11,6 +12,8 @@ from django.db import connections, transaction
 from hostkit import ENDLESS, Grant, serve
 
 IN_TRANSACTION = sys.argv[1:] == ["transaction"]
+# serve needs the abilities before it reads init, which is the first line.
+SCALES = b'"own_timeouts"' not in cast(io.BufferedReader, sys.stdin.buffer).peek()
 settings.configure(DATABASES={"default": {"ENGINE": "django.db.backends.postgresql"}}, INSTALLED_APPS=["pglock", "pgactivity"])
 django.setup()
 
@@ -23,7 +26,7 @@ def open_database(init: dict[str, Any]) -> Callable[..., Optional[Grant]]:
     alias = ",".join(init["nodes"])
     connections.settings[alias] = {
         **connections.settings["default"], "NAME": "template1", "USER": "postgres", "PASSWORD": init["password"], "HOST": ",".join(hosts), "PORT": ",".join(ports),
-        "CONN_MAX_AGE": None, "OPTIONS": {"sslmode": "disable", "target_session_attrs": "read-write", "connect_timeout": 2},
+        "CONN_MAX_AGE": None, "OPTIONS": {"sslmode": "disable", "target_session_attrs": "read-write", **({"connect_timeout": 2} if SCALES else {})},
     }
 
     def acquire(name: str, wait_ms: float = 0) -> Optional[Grant]:
@@ -42,4 +45,4 @@ def open_database(init: dict[str, Any]) -> Callable[..., Optional[Grant]]:
     return acquire
 
 
-serve(open_database, wait=True, endless=True, clients=True, silent_loss=True)
+serve(open_database, wait=True, endless=True, clients=True, silent_loss=True, scaled="connect_timeout 2 s (usually none)" if SCALES else "")

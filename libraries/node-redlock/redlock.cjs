@@ -5,7 +5,7 @@ const { serve, Unsupported, ENDLESS } = require('./hostkit.cjs');
 const { redisOptions } = require('./hostkit_block.cjs');
 
 /**
- * @typedef {import('./hostkit.cjs').Init & {options?: Record<string, number>}} Init
+ * @typedef {import('./hostkit.cjs').Init & {options?: Record<string, number>, stepped?: boolean}} Init
  * @typedef {{wait_ms: number, ttl_ms: number}} Ask
  * @typedef {{value: string, expiration: number, extend(ms: number): Promise<Lock>, release?(): Promise<unknown>, unlock?(): Promise<unknown>}} Lock
  */
@@ -14,6 +14,7 @@ const library = require(Object.keys(require('./package.json').dependencies).find
 const Redlock = library.Redlock ?? library.default ?? library;
 const form = process.argv[2] ?? 'acquire';
 const USUAL_JITTER = 100;
+const USUAL_THRESHOLD = 500;
 const can = { wait: true, ttl: form !== 'using', clients: true, threads: true, names: true, endless: true, release_twice: true, poll_ms: 0, scaled: '' };
 
 /** One use of the lock. It has its own Redlock, because version 4 knows no settings for a single call. */
@@ -23,6 +24,7 @@ class Use {
    * @param {object} settings
    */
   constructor(clients, settings) {
+    this.hasOwnTries = !('retryCount' in settings);
     this.redlock = new Redlock(clients, settings);
     /** @type {Error | undefined} */
     this.failure = undefined;
@@ -35,7 +37,7 @@ class Use {
 
   /** The tries of a wait are meant for the acquire, not for each extend and release. */
   stopRetries() {
-    (this.redlock.settings ?? this.redlock).retryCount = 0;
+    if (!this.hasOwnTries) (this.redlock.settings ?? this.redlock).retryCount = 0;
   }
 
   /**
@@ -110,16 +112,23 @@ serve(async (/** @type {Init} */ init) => {
   const retryDelay = options.retryDelay ?? (own ? 200 : Math.min(200, Math.round(init.ttl_ms / 10)));
   const jitter = own ? {} : { retryJitter: 0 };
   can.poll_ms = own ? retryDelay + USUAL_JITTER : retryDelay;
-  if (!own) can.scaled = options.retryDelay || retryDelay === 200 ? 'retryJitter 0' : `retryDelay ${retryDelay} ms (usually 200), retryJitter 0`;
+  const threshold = options.automaticExtensionThreshold ?? USUAL_THRESHOLD;
+  can.scaled = own ? '' : [
+    !options.retryDelay && retryDelay < 200 && `retryDelay ${retryDelay} ms (usually 200)`,
+    'retryJitter 0',
+    !init.stepped && 'retryCount 0 unless the worker waits (usually 10)',
+    form === 'using' && init.ttl_ms / 2 < threshold && 'automaticExtensionThreshold of half the lease',
+  ].filter(Boolean).join(', ');
   const { commandTimeout, socketTimeout } = options;
   const reconnectOnError = options.reconnectOnError ? (/** @type {Error} */ error) => error.message.includes('READONLY') : null;
   const clients = redisOptions(init).map((server) => new Redis({ ...server, commandTimeout, socketTimeout, reconnectOnError }));
   for (const client of clients) client.on('error', (error) => console.error(String(error)));
   return (/** @type {string} */ name, /** @type {Ask} */ ask) => {
     const ttl = Math.round(ask.ttl_ms);
-    const automaticExtensionThreshold = Math.min(options.automaticExtensionThreshold ?? 500, own ? Infinity : Math.round(ttl / 2));
+    const automaticExtensionThreshold = Math.min(threshold, own ? Infinity : Math.round(ttl / 2));
     const retryCount = ask.wait_ms >= ENDLESS ? -1 : Math.ceil(ask.wait_ms / retryDelay);
-    const use = new Use(clients, { retryCount, retryDelay, ...jitter, automaticExtensionThreshold });
+    const tries = options.own_tries && !ask.wait_ms ? {} : { retryCount };
+    const use = new Use(clients, { ...tries, retryDelay, ...jitter, automaticExtensionThreshold });
     return form === 'using' ? use.using(name, ttl) : use.acquire(name, ttl);
   };
 }, can);

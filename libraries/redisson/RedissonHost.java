@@ -174,19 +174,26 @@ public final class RedissonHost {
 		return (int) value;
 	}
 
+	/** Returns true unless the library keeps its pools. Small ones start faster. */
+	private boolean shrinksPools() {
+		if (!init.options().containsKey("own_timeouts") && !init.stepped()) scaled.add("fewer threads and idle connections");
+		return !init.options().containsKey("own_pool");
+	}
+
 	/** With the option own_timeouts, the library keeps each time that the user has not set. */
 	private boolean keepsDefault(String name) { return init.options().containsKey("own_timeouts") && !init.options().containsKey(name); }
 
 	@SuppressWarnings({"deprecation", "removal"}) // old versions have only the deprecated setters
 	private Config config(String node) throws Exception {
-		Config config = new Config().setCodec(StringCodec.INSTANCE).setLockWatchdogTimeout(init.ttlMs()).setThreads(1).setNettyThreads(2);
+		Config config = new Config().setCodec(StringCodec.INSTANCE).setLockWatchdogTimeout(init.ttlMs());
+		if (shrinksPools()) config.setThreads(1).setNettyThreads(2);
 		if (form.equals("fair")) setTime(config, "fairLockWaitTimeout", 300_000, 1);
 		Object servers; // old versions hide the class BaseConfig
 		if (init.cluster() || !init.master().isEmpty() || !init.replica().isEmpty()) {
 			servers = replicated(config);
 		} else {
 			SingleServerConfig single = config.useSingleServer().setAddress("redis://" + node);
-			servers = init.options().containsKey("own_pool") ? single : single.setConnectionMinimumIdleSize(2);
+			servers = shrinksPools() ? single.setConnectionMinimumIdleSize(2) : single;
 		}
 		if (init.options().containsKey("pingConnectionInterval")) Hostkit.call(servers, "setPingConnectionInterval", (int) init.option("pingConnectionInterval", 0));
 		if (!keepsDefault("timeout")) Hostkit.call(servers, "setTimeout", time("timeout", 3000, 0.4)); // the retry of a lost renewal must come within the lease
@@ -214,14 +221,16 @@ public final class RedissonHost {
 			can.put("synced", waitsForReplicas() && !"false".equals(checkReplicas));
 		} else if (init.cluster()) {
 			ClusterServersConfig cluster = config.useClusterServers().addNodeAddress(uris(init.nodes()));
-			servers = cluster.setScanInterval(time("scanInterval", cluster.getScanInterval(), 0.25));
+			servers = keepsDefault("scanInterval") ? cluster : cluster.setScanInterval(time("scanInterval", cluster.getScanInterval(), 0.25));
 		} else {
 			SentinelServersConfig sentinel = config.useSentinelServers().setMasterName(init.master()).addSentinelAddress(uris(init.sentinels()));
-			servers = sentinel.setScanInterval(time("scanInterval", sentinel.getScanInterval(), 0.25));
+			servers = keepsDefault("scanInterval") ? sentinel : sentinel.setScanInterval(time("scanInterval", sentinel.getScanInterval(), 0.25));
 			if (Hostkit.method(sentinel, "setSentinelPassword", 1) != null) Hostkit.call(sentinel, "setSentinelPassword", init.password());
 		}
-		servers.setMasterConnectionMinimumIdleSize(2);
-		servers.setSlaveConnectionMinimumIdleSize(1);
+		if (shrinksPools()) {
+			servers.setMasterConnectionMinimumIdleSize(2);
+			servers.setSlaveConnectionMinimumIdleSize(1);
+		}
 		if (init.replica().isEmpty()) mapAddresses(servers);
 		return servers;
 	}

@@ -28,24 +28,31 @@ func open(init Init) (Acquire, error) {
 	for _, addr := range init.Nodes {
 		pools = append(pools, newPool(addr, init.Password, option("read_timeout")))
 	}
+	var changed []string
+	if init.Options["own_tries"] == nil && !init.Stepped {
+		changed = append(changed, "1 try unless the worker waits (usually 32)")
+	}
 	pause, random := option("retry_delay"), false
 	switch {
 	case pause != 0:
 	case init.Options["own_timeouts"] == nil:
 		pause = 100 * time.Millisecond
-		can["scaled"] = "retry delay 100 ms (usually 50 to 250)"
+		changed = append(changed, "retry delay 100 ms (usually 50 to 250)")
 	case before43():
 		pause = 500 * time.Millisecond // the default of these versions
 	default:
 		pause, random = 150*time.Millisecond, true // the mean of the default
 	}
-	can["poll_ms"] = pause.Milliseconds()
+	can["scaled"], can["poll_ms"] = strings.Join(changed, ", "), pause.Milliseconds()
 	if random {
 		can["poll_ms"] = 250
 	}
 	locks := redsync.New(pools...)
 	return func(name string, ask Ask) (*Grant, error) {
-		settings := []redsync.Option{redsync.WithExpiry(ask.TTL), redsync.WithTries(1 + int(ask.Wait/pause))}
+		settings := []redsync.Option{redsync.WithExpiry(ask.TTL)}
+		if ask.Wait > 0 || init.Options["own_tries"] == nil {
+			settings = append(settings, redsync.WithTries(1+int(ask.Wait/pause)))
+		}
 		if !random {
 			settings = append(settings, redsync.WithRetryDelay(pause))
 		}

@@ -13,11 +13,13 @@ public final class ShedLockJdbcHost {
 	private ShedLockJdbcHost() {}
 
 	public static void main(String[] args) {
-		Hostkit.serve(Map.of("ttl", true, "clients", true, "names", true), init -> {
+		Map<String, Object> can = new TreeMap<>(Map.of("ttl", true, "clients", true, "names", true));
+		Hostkit.serve(can, init -> {
+			if (!init.options().containsKey("own_timeouts") && !init.stepped()) can.put("scaled", "minimumIdle 0 (usually 10)");
 			HikariDataSource pool = new HikariDataSource();
 			init.toClose().add(pool);
 			pool.setJdbcUrl(init.jdbcUrl() + "&socketTimeout=" + (long) Math.ceil(init.option("commandTimeout", 0) / 1000.0));
-			pool.setMinimumIdle(0); // each connection costs a process
+			if (!init.options().containsKey("own_pool")) pool.setMinimumIdle(0); // each connection costs a process
 			JdbcTemplate database = new JdbcTemplate(pool);
 			database.execute(TABLE);
 			var settings = JdbcTemplateLockProvider.Configuration.builder().withJdbcTemplate(database);

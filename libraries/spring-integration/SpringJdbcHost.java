@@ -16,8 +16,10 @@ public final class SpringJdbcHost {
 	private SpringJdbcHost() {}
 
 	public static void main(String[] args) {
-		Map<String, ?> can = Map.of("wait", true, "poll_ms", 100, "reentry", true, "clients", true, "threads", true, "names", true, "endless", true, "cancel", true);
+		Map<String, Object> can = new TreeMap<>(
+				Map.of("wait", true, "poll_ms", 100, "reentry", true, "clients", true, "threads", true, "names", true, "endless", true, "cancel", true));
 		Hostkit.serve(can, init -> {
+			if (!init.options().containsKey("own_timeouts") && !init.stepped()) can.put("scaled", "minimumIdle 0 (usually 10)");
 			JdbcLockRegistry registry = open(init);
 			return (name, ask) -> take(registry, name, ask);
 		});
@@ -27,7 +29,7 @@ public final class SpringJdbcHost {
 		HikariDataSource pool = new HikariDataSource();
 		init.toClose().add(pool);
 		pool.setJdbcUrl(init.jdbcUrl() + "&socketTimeout=" + (long) Math.ceil(init.option("commandTimeout", 0) / 1000.0));
-		pool.setMinimumIdle(0); // each connection costs a process
+		if (!init.options().containsKey("own_pool")) pool.setMinimumIdle(0); // each connection costs a process
 		new JdbcTemplate(pool).execute(TABLE);
 		DefaultLockRepository repository = new DefaultLockRepository(pool);
 		Hostkit.call(repository, "setTransactionManager", new DataSourceTransactionManager(pool));

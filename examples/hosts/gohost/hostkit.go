@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -28,6 +29,7 @@ type Init struct {
 	TTLMS      float64 `json:"ttl_ms"`
 	Discipline string
 	Seed       int64
+	Cores      int  // of the machine that the worker stands for
 	Stepped    bool // chaos explore passes the commands on one at a time
 	Options    map[string]any
 }
@@ -196,6 +198,9 @@ func (k *kit) do(r kitRequest, g *kitGrant, reply map[string]any) (err error) {
 			_ = os.Setenv("GODEBUG", os.Getenv("GODEBUG")+",randseednop=0")
 			//lint:ignore SA1019 libraries use the global source
 			rand.Seed(r.Init.Seed + int64(crc32.ChecksumIEEE([]byte(r.Init.Host))))
+		}
+		if r.Init.Options["own_pool"] != nil { // the pool of go-redis grows with the cores
+			runtime.GOMAXPROCS(r.Init.Cores)
 		}
 		if k.acquire, err = k.open(r.Init); k.can != nil {
 			reply["can"] = k.can

@@ -192,7 +192,7 @@ func planVersus(c scenario.Comparison, world string, remote []string) (*results.
 	o.Locks, o.World = c.Locks, world
 	o.Workload, o.Persistence = cmp.Or(c.Workload, o.Workload), cmp.Or(c.Persistence, o.Persistence)
 	o.CheckHost, o.MaySimulate = checkCommand, c.On == ""
-	o.DownAfterGiven = c.DownAfter != nil
+	o.TTLGiven, o.DownAfterGiven = c.TTL != nil, c.DownAfter != nil
 	args := arguments{"versus"}
 	setFlag(&args, "down-after", (*time.Duration)(c.DownAfter), &o.DownAfter)
 	setFlag(&args, "hosts", c.Hosts, &o.Hosts)

@@ -96,7 +96,7 @@ type Init struct {
 	Stepped bool `json:"stepped,omitempty"`
 	// Sources asks the host to name the sender of each command, and to send EventRaised.
 	Sources bool `json:"sources,omitempty"`
-	// Cores is the number of processor cores that a built-in host assumes. 0 means locks.DefaultCores.
+	// Cores is the number of processor cores that a built-in host, or that of a Go library, assumes. 0 means locks.DefaultCores.
 	Cores int `json:"cores,omitempty"`
 	// Seed is the seed for the random values of the host. The same seed gives the same values.
 	Seed    int64          `json:"seed"`

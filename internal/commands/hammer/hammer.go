@@ -95,10 +95,10 @@ func Plan(o Options) (*Call, error) {
 	if err := c.dropKindsWithoutTarget(); err != nil {
 		return nil, err
 	}
+	c.servers = o.servers(s)
 	if c.year, err = c.planYear(o, s); err != nil {
 		return nil, err
 	}
-	c.servers = o.servers(s)
 	c.times = timesOf(c.locks, s)
 	if slices.Contains(c.kinds, plan.LaggingCrash) {
 		s.LaggingTTL = c.laggingTTL(o)

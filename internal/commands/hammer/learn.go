@@ -41,6 +41,7 @@ func (c *Call) learn(ctx context.Context, batch runner.Batch, l *lock, meter *me
 	if err != nil {
 		return err
 	}
+	l.changed = run.Can.Scaled
 	hasTokens := slices.ContainsFunc(run.Grants, func(g *facts.Grant) bool { return g.Token() != 0 })
 	if err := c.setRows(l, hasTokens); err != nil {
 		return err

@@ -25,7 +25,8 @@ import (
 type lock struct {
 	*column.Column
 	rows     []*tally.Row
-	isUnseen bool // we cannot see it on its servers, so it gets no fault
+	changed  string // the defaults of its library that its adapter has changed
+	isUnseen bool   // we cannot see it on its servers, so it gets no fault
 	// skipsMinority is set for a master with replicas, unless the user has chosen the faults. It grants alone, so its
 	// holder has no bare majority.
 	skipsMinority bool
@@ -94,6 +95,7 @@ func timesOf(all []*lock, s tally.Settings) plan.Times {
 func (c *Call) setupOf(l *lock) tally.Setup {
 	s := tally.Setup{Machines: l.Machines, Client: l.Client, Settings: l.SettingsTaken(), AgainstSilence: againstSilence(l)}
 	s.OurClient = !l.External() && (l.System.OneAddress || c.staging != nil)
+	s.Changed = l.changed
 	s.Lags, s.AddressGap = l.target().Lags, l.target().Gap
 	if s.AddressGap > 0 {
 		s.WithLongGap = l.TextWith("gap=30s")
@@ -110,7 +112,7 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 		s.DownAfter, s.HasShortTimers = l.Setup.DownAfter, !l.Setup.StockTimers
 		s.HasOwnSettings = l.Theirs != nil
 	}
-	if needsSlowerTries(l.Lock) {
+	if c.needsSlowerTries(l.Lock) {
 		s.SlowerTry = shortestTry
 		s.Settings = append(s.Settings, fmt.Sprintf("A try of redsync may take %s (default: a twentieth of the lease).", shortestTry))
 	}

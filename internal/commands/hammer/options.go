@@ -157,7 +157,7 @@ func (o Options) checkGuards(w workload.Workload) error {
 }
 
 func (o Options) servers(s tally.Settings) column.Settings {
-	return column.Settings{TTL: s.TTL, Persistence: o.Persistence, DownAfter: o.DownAfter, Cores: s.Cores}
+	return column.Settings{TTL: s.TTL, IsOurTTL: o.TTL == 0, Persistence: o.Persistence, DownAfter: o.DownAfter, Cores: s.Cores}
 }
 
 // locks reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.

@@ -26,7 +26,7 @@ func (c *Call) serversAndClient(l *lock, r round, name string, guards []string) 
 	}
 	s.Guards, s.Control = guards, scenario.NoControl
 	s.Lock.TTL = locks.Duration(c.timesIn(r.alone()).TTL)
-	if needsSlowerTries(s.Lock) {
+	if c.needsSlowerTries(s.Lock) {
 		s.Lock.TimeoutFactor = new(shortestTry.Seconds() / s.Lock.TTL.D().Seconds())
 	}
 	if l.AddedToken && !slices.ContainsFunc(guards, c.checksTokens) {
@@ -120,13 +120,13 @@ func (c *Call) damages() []string {
 	return all
 }
 
-// shortestTry is the least time that redsync gets for one try. By default it gets a twentieth of the lease, which is
-// short here. On a busy machine, each timeout would close five connections, and opening them would fail the next try.
+// shortestTry is the least time that redsync gets for one try at our short lease. By default it gets a twentieth of
+// that. On a busy machine, each timeout would close five connections, and opening them would fail the next try.
 const shortestTry = 150 * time.Millisecond
 
-func needsSlowerTries(l scenario.Lock) bool {
+func (c *Call) needsSlowerTries(l scenario.Lock) bool {
 	usesDefault := l.Topology().Redsync && l.System != locks.External && l.TimeoutFactor == nil
-	return usesDefault && l.TTL.D()/20 < shortestTry
+	return c.servers.IsOurTTL && usesDefault && l.TTL.D()/20 < shortestTry
 }
 
 func (c *Call) checksTokens(guard string) bool {

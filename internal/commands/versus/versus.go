@@ -42,6 +42,8 @@ type Options struct {
 	Seeds       int // the number of random moments for each cell
 	// DownAfterGiven lets DownAfter reach a lock with :stock even if it equals that of Defaults.
 	DownAfterGiven bool
+	// TTLGiven lets the libraries keep their defaults even if TTL equals that of Defaults.
+	TTLGiven bool
 }
 
 // Defaults returns options with which a comparison is quick.
@@ -66,6 +68,7 @@ type Comparison struct {
 // Plan checks the options. Its errors are the user's.
 func Plan(o Options) (*Comparison, error) {
 	s := result.Settings{TTL: o.TTL, Work: o.Work, DownAfter: o.DownAfter, Hosts: o.Hosts, Workload: o.Workload, Persistence: o.Persistence, Seeds: o.Seeds}
+	s.IsTTLGiven = o.TTLGiven || o.TTL != result.Defaults().TTL
 	if o.DownAfterGiven || o.DownAfter != result.Defaults().DownAfter {
 		s.GivenDownAfter = o.DownAfter
 	}

@@ -129,6 +129,9 @@ func parse(text string, s Settings) (*Column, error) {
 	} else if c.Variant == "" && c.CanHarden() {
 		c.Variant = Plain
 	}
+	if !s.IsOurTTL {
+		c.KeepOwnTimeouts()
+	}
 	c.addOptions()
 	return c, nil
 }

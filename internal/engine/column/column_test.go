@@ -116,3 +116,24 @@ func TestColumnKnowsItsClient(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyOurLeaseShortensTheTimeoutsOfALibrary(t *testing.T) {
+	for _, c := range []struct {
+		text     string
+		isOurTTL bool
+		want     string
+	}{
+		{"redisson@4.8.0:timeout=2s", false, "map[own_pool:true own_timeouts:true own_tries:true timeout:2000]"},
+		{"redisson@4.8.0:timeout=2s", true, "map[timeout:2000]"},
+		{"redis-py@8.2.1:nodes=managed", true, "map[own_pool:true own_timeouts:true own_tries:true]"},
+		{"python3 my.py", false, "map[]"},
+	} {
+		column, err := parse(c.text, Settings{TTL: time.Second, IsOurTTL: c.isOurTTL})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(column.Lock.Settings); got != c.want {
+			t.Errorf("%+v: %s", c, got)
+		}
+	}
+}

@@ -60,13 +60,13 @@ func (a *Address) set(name, value string) (err error) {
 	return nil
 }
 
-// KeepOwnTimeouts tells the host of a library to keep the default timeouts and pool of its client. They decide how long an
-// outage lasts.
+// KeepOwnTimeouts tells the host of a library to keep the default timeouts, tries and pool of its client. They decide how
+// long an outage lasts.
 func (c *Column) KeepOwnTimeouts() {
 	if c.Lock.Title() == "" {
 		return
 	}
-	settings := map[string]any{"own_timeouts": true, "own_pool": true}
+	settings := map[string]any{"own_timeouts": true, "own_tries": true, "own_pool": true}
 	maps.Copy(settings, c.Lock.Settings)
 	c.Lock.Settings = settings
 }

@@ -12,7 +12,9 @@ import (
 // Settings apply to each column that does not replace them. A zero Persistence or DownAfter was not given.
 // Without a Persistence, a stock column has none, and any other Redis has everysec.
 type Settings struct {
-	TTL         time.Duration
+	TTL time.Duration
+	// IsOurTTL is set for a short lease that we chose. Only then may a client get shorter timeouts than its defaults.
+	IsOurTTL    bool
 	Persistence string
 	DownAfter   time.Duration
 	// OurDownAfter is a time that we chose. It replaces DownAfter, except in a column with Theirs.

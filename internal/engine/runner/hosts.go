@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -174,7 +175,7 @@ func (l *activeRun) init() host.Init {
 	}
 	return host.Init{
 		System: s.Lock.System, TTLMS: float64(s.Lock.TTL.D()) / float64(time.Millisecond),
-		Discipline: discipline, Seed: l.Seed, Options: options, Cores: s.Cores,
+		Discipline: discipline, Seed: l.Seed, Options: options, Cores: cmp.Or(s.Cores, locks.DefaultCores),
 		KeyPrefix: cluster.Key(l.cluster, ""),
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/history/tolerance"
+	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
@@ -38,7 +39,7 @@ func (t table) conditions() []string {
 		all = append(all, "The --work can outlast the lease. Unless the lock renews it, that worker then works beside the next holder, without any fault. "+
 			"Our workers check their lease and skip the write, so the table does not count that.")
 	}
-	return slices.Concat(all, t.slowerWorkers(), t.byValue(t.slowerTry), []string{onAddedTokens(t.r)}, t.onBareMajorities())
+	return slices.Concat(all, t.slowerWorkers(), t.byValue(t.slowerTry), t.byValue(changedDefaults), []string{onAddedTokens(t.r)}, t.onBareMajorities())
 }
 
 // byValue joins the locks that have the same sentence. The sentence has a %s for their names, or is "".
@@ -129,6 +130,14 @@ func (t table) slowerTry(l *tally.Lock) string {
 		return ""
 	}
 	return "With %s, a try of redsync may take " + duration.Exact(l.SlowerTry) + " (stock: " + duration.Exact(t.r.Settings.TTL/20) + ")."
+}
+
+func changedDefaults(l *tally.Lock) string {
+	if l.Changed == "" {
+		return ""
+	}
+	const longest = 400
+	return "For this lease, %s ran with " + strings.ReplaceAll(clean.Line(l.Changed, longest), "%", "%%") + ". With your --ttl, a library keeps its defaults."
 }
 
 func (t table) stretchedHold() []string {

@@ -135,6 +135,8 @@ type Setup struct {
 	Persistence string        `json:"persistence,omitempty"`
 	DownAfter   time.Duration `json:"down_after,omitempty"`
 	SlowerTry   time.Duration `json:"slower_try,omitempty"`
+	// Changed names the defaults of a library that its adapter has changed for a short lease.
+	Changed string `json:"changed_defaults,omitempty"`
 	// HasShortTimers is set if the other timers of Sentinel are not those of Redis.
 	HasShortTimers bool `json:"short_timers,omitempty"`
 	// HasOwnSettings is set if the servers have :stock or the user's settings.

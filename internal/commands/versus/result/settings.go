@@ -25,6 +25,8 @@ type Settings struct {
 	Seeds int `json:"seeds"`
 	// GivenDownAfter is 0 if the user gave no down-after. Only a given one reaches a lock with :stock.
 	GivenDownAfter time.Duration `json:"given_down_after,omitempty"`
+	// IsTTLGiven is set if the lease is the user's. Libraries then keep their defaults.
+	IsTTLGiven bool `json:"ttl_given,omitempty"`
 }
 
 // Defaults returns settings with which a comparison is quick. The TTL outlasts a failover, because a
@@ -64,7 +66,7 @@ func (s Settings) Check() error {
 
 // OfColumns returns the part that the columns take.
 func (s Settings) OfColumns() column.Settings {
-	return column.Settings{TTL: s.TTL, Persistence: s.Persistence, DownAfter: s.GivenDownAfter, OurDownAfter: s.DownAfter}
+	return column.Settings{TTL: s.TTL, IsOurTTL: !s.IsTTLGiven, Persistence: s.Persistence, DownAfter: s.GivenDownAfter, OurDownAfter: s.DownAfter}
 }
 
 // Hold is how long a holder without renewals keeps the lock: almost all of its lease.
