@@ -1,61 +1,122 @@
 package oracle
 
 import (
+	"bytes"
+	"fmt"
+	"html"
+	"io"
 	"slices"
 	"time"
 
 	"github.com/anishathalye/porcupine"
 
 	"lockchaos/checker/facts"
+	"lockchaos/checker/oracle/internal/counter"
+	"lockchaos/internal/text/duration"
 )
 
-// HolderCall is one operation that Porcupine got for a holder: it locks, or it unlocks.
-type HolderCall struct {
-	Worker string
-	Locks  bool
-	// To is the position of its end in the history, and At is that time.
-	To int64
-	At time.Duration
-	// Step is its place in the longest legal order that Porcupine found, from 1. It is 0 if that order lacks it.
-	Step int
+// Clash has a few holds of a lock for which Porcupine has found no legal order. It can be drawn without its history.
+type Clash struct {
+	// Property is PropertyMutex if the leases overlap, and otherwise PropertyWork.
+	Property string `json:"property"`
+	Permits  int    `json:"permits"`
+	// Holds ends with that of the rival.
+	Holds []Hold `json:"holds"`
 }
 
-// Clash lets Porcupine check only the holders that overlap a rival's grant. The property is PropertyMutex if their
-// leases overlap, and otherwise PropertyWork. Clash returns no calls unless Porcupine finds them illegal.
-func Clash(r *facts.Run, l *facts.Lock, rival *facts.Grant) (calls []HolderCall, property string) {
+// Hold is an interval of a worker. Call, Start and End are positions in the history.
+type Hold struct {
+	Worker   string        `json:"worker"`
+	IsReader bool          `json:"reader,omitempty"`
+	Call     int64         `json:"call"`
+	Start    int64         `json:"start"`
+	End      int64         `json:"end"`
+	From     time.Duration `json:"from"`
+	To       time.Duration `json:"to"`
+}
+
+// ClashOf lets Porcupine check only the holds that overlap a rival's grant. It returns nil unless they are illegal.
+func ClashOf(r *facts.Run, l *facts.Lock, rival *facts.Grant) *Clash {
 	for _, x := range []struct {
 		property  string
 		intervals []facts.Interval
 	}{{PropertyMutex, l.Promises}, {PropertyWork, r.Working(l)}} {
 		holders := r.Admits(x.intervals)
-		for s, open := range holders.Excess {
-			if s.Grant == rival.Index {
-				return illegalCalls(r, holders.N, append(slices.Clone(open), s)), x.property
+		for excess, open := range holders.Excess {
+			if excess.Grant != rival.Index {
+				continue
+			}
+			c := &Clash{Property: x.property, Permits: holders.N}
+			for _, s := range append(slices.Clone(open), excess) {
+				c.Holds = append(c.Holds, Hold{r.Grants[s.Grant].Host, s.Shared, s.Call, s.Start, s.End, s.StartT, s.EndT})
+			}
+			if porcupine.CheckOperationsTimeout(holdersModel(c.Permits), c.operations(), Limits{}.withDefaults().PorcupineLimit) == porcupine.Illegal {
+				return c
 			}
 		}
 	}
-	return nil, ""
+	return nil
 }
 
-func illegalCalls(r *facts.Run, permits int, holds []*facts.Interval) (calls []HolderCall) {
-	ops := holderOperations(holds, 0)
-	answer, info := porcupine.CheckOperationsVerbose(holdersModel(permits), ops, Limits{}.withDefaults().PorcupineLimit)
-	if answer != porcupine.Illegal {
-		return nil
+// operations has a lock and an unlock for each hold. Their times are only ranks, so that all clashes begin at 0.
+func (c *Clash) operations() []porcupine.Operation {
+	var positions []int64
+	for _, h := range c.Holds {
+		positions = append(positions, h.Call, h.Start, h.End)
 	}
-	var longest []int
-	for _, order := range info.PartialLinearizations()[0] {
-		if len(order) > len(longest) || len(order) == len(longest) && slices.Compare(order, longest) < 0 {
-			longest = order
-		}
+	slices.Sort(positions)
+	rank := func(p int64) int64 { return int64(slices.Index(positions, p)) }
+	var intervals []*facts.Interval
+	for _, h := range c.Holds {
+		intervals = append(intervals, &facts.Interval{Call: rank(h.Call), Start: rank(h.Start), End: rank(h.End), Shared: h.IsReader})
 	}
-	for i, op := range ops {
-		hold := op.Input.(*facts.Interval)
-		call := HolderCall{Worker: r.Grants[hold.Grant].Host, Locks: op.Output == locking, To: op.Return, At: hold.EndT, Step: 1 + slices.Index(longest, i)}
-		if call.Locks {
-			call.At = hold.StartT
-		}
-		calls = append(calls, call)
-	}
-	return calls
+	return holderOperations(intervals, 0)
 }
+
+// Shown is a clash in a picture.
+type Shown struct {
+	*Clash
+	Title string
+}
+
+// DrawClashes writes Porcupine's page for some clashes, one below the other. They must have the same Permits. The
+// caption stands below them.
+func DrawClashes(all []Shown, caption string, w io.Writer) error {
+	var (
+		ops    []porcupine.Operation
+		parts  [][]porcupine.Operation
+		titles []porcupine.Annotation
+		rows   []string
+	)
+	labels := map[any][2]string{} // of the lock and the unlock of each interval
+	for _, c := range all {
+		part := c.operations()
+		titles = append(titles, porcupine.Annotation{ClientId: len(rows), End: int64(3 * len(c.Holds)), Description: c.Title})
+		rows = append(rows, "")
+		for i, h := range c.Holds {
+			part[2*i].ClientId, part[2*i+1].ClientId = len(rows), len(rows)
+			labels[part[2*i].Input] = [2]string{"locks at " + inMilliseconds(h.From), "unlocks at " + inMilliseconds(h.To)}
+			rows = append(rows, h.Worker)
+		}
+		ops, parts = append(ops, part...), append(parts, part)
+	}
+	m := describe(holdersModel(all[0].Permits), nil)
+	m.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return parts }
+	m.DescribeOperation = func(input, output any) string {
+		if output == locking {
+			return labels[input][0]
+		}
+		return labels[input][1]
+	}
+	_, info := porcupine.CheckOperationsVerbose(m, ops, Limits{}.withDefaults().PorcupineLimit)
+	info.AddAnnotations(titles)
+	var page bytes.Buffer
+	if err := porcupine.Visualize(m, info, &page); err != nil {
+		return fmt.Errorf("draw the two holders: %w", err)
+	}
+	const end = `<div id="calc">`
+	below := `<p style="max-width:48em;margin:16px;line-height:1.4">` + html.EscapeString(caption) + "</p>" + end
+	return counter.NameRows(bytes.Replace(page.Bytes(), []byte(end), []byte(below), 1), rows, w)
+}
+
+func inMilliseconds(t time.Duration) string { return duration.Exact(t.Round(time.Millisecond)) }

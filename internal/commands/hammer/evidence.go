@@ -9,12 +9,10 @@ import (
 	"path/filepath"
 	"slices"
 
-	"lockchaos/checker/oracle"
 	"lockchaos/internal/commands/hammer/answer"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
-	"lockchaos/internal/history"
 	"lockchaos/internal/report"
 	"lockchaos/internal/report/page"
 )
@@ -85,7 +83,7 @@ func (c *Call) saveCounts(dir string) error {
 }
 
 func (c *Call) save(dir string) error {
-	unsaved := c.savePicture(dir)
+	unsaved := c.result.SavePicture(dir)
 	if err := errors.Join(c.saveAs(dir, File, "json"), unsaved); err != nil {
 		return err
 	}
@@ -101,26 +99,4 @@ func (c *Call) saveAs(dir, file, format string) error {
 		return err
 	}
 	return results.SaveBytes(dir, file, text.Bytes())
-}
-
-// savePicture saves Porcupine's own page for the run that the answer tells. It shows two holders, or else a wrong write.
-func (c *Call) savePicture(dir string) error {
-	_, first := c.result.FirstIncident()
-	if first == nil {
-		return nil
-	}
-	h, err := history.Open(results.HistoryPath(filepath.Join(dir, first.Run)))
-	if err != nil {
-		return err
-	}
-	for _, property := range []string{oracle.PropertyWork, oracle.PropertyMutex, oracle.PropertyResource} {
-		var text bytes.Buffer
-		if c.result.HasPicture, err = oracle.Visualise(h, property, oracle.Limits{}, &text); err != nil {
-			return err
-		}
-		if c.result.HasPicture {
-			return results.SaveBytes(dir, tally.Picture, text.Bytes())
-		}
-	}
-	return nil
 }

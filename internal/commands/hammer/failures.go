@@ -80,6 +80,9 @@ func shrink(ctx context.Context, batch runner.Batch, lock string, e *tally.Evide
 	if small := j.counts.EvidenceOf(e.Kind); small != nil {
 		*e = *small
 		e.Fewest = new(len(j.scenario.Faults))
+		if i := slices.IndexFunc(j.counts.Mistakes, func(m tally.Mistake) bool { return m.Name == e.Kind }); i >= 0 {
+			e.Shrunk = j.counts.Mistakes[i].Exhibit
+		}
 	}
 	return nil
 }

@@ -165,8 +165,7 @@ func checkPage(t *testing.T, dir string) {
 	page := string(saved)
 	table, _, _ := strings.Cut(page, "</table>")
 	for _, link := range cellLink.FindAllStringSubmatch(table, -1) {
-		_, section, _ := strings.Cut(page, `<section id="`+link[1]+`">`)
-		section, _, _ = strings.Cut(section, "</section>")
+		section := sectionOf(page, link[1])
 		cell, number := link[2], regexp.MustCompile(`[\d.]+ s$|\d+×`).FindString(link[2])
 		if strings.Contains(cell, " at ") { // that is a lease
 			number = ""
@@ -199,8 +198,11 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 			t.Errorf("the evidence lacks %q", words)
 		}
 	}
-	c.Dir = t.TempDir()
-	if page := plainWords(t, c, "html"); !strings.Contains(page, x.Story) || !strings.Contains(page, "The saved runs lack this try") {
-		t.Error("without its runs, the page loses its stories, or hides that")
+	before, runs := written(t, c, "html", dir), filepath.Join(dir, "single.hammer")
+	if _, err := os.Stat(runs); err != nil || os.RemoveAll(runs) != nil {
+		t.Fatal("cannot delete the runs: ", err)
+	}
+	if written(t, loaded(t, dir), "html", dir) != before {
+		t.Error("the page needs more than the saved result")
 	}
 }

@@ -38,7 +38,7 @@ const NeverBack = tally.NeverBack
 
 // Call is first a plan, and after Run also its result.
 type Call struct {
-	// Dir is the folder of the saved runs, from which the page takes its evidence. Run sets it.
+	// Dir is the folder of the saved runs, which the commands of the page name. Run sets it.
 	Dir string
 
 	result   *tally.Result
@@ -211,6 +211,7 @@ func (c *Call) Write(w io.Writer, format, dir string, columns int) error {
 	case "json":
 		return json.NewEncoder(w).Encode(c.result)
 	case "html":
+		c.result.AddExhibits(cmp.Or(c.Dir, dir))
 		return answer.Page(c.result, cmp.Or(c.Dir, dir)).HTML(w)
 	case "terminal", "verbose":
 		return answer.Of(c.result, filepath.Join(dir, Page)).Write(w, format, min(cmp.Or(columns, widest), widest))

@@ -38,7 +38,7 @@ func (ch Chunk) Draw(h *history.History, w io.Writer) error {
 	if err := porcupine.Visualize(m, info, &page); err != nil {
 		return fmt.Errorf("draw the illegal increments: %w", err)
 	}
-	return nameRows(page.Bytes(), workers, w)
+	return NameRows(page.Bytes(), workers, w)
 }
 
 // firstIllegal returns the index of the first increment that cannot follow those before it.
@@ -143,7 +143,8 @@ func leftOut(rest Counter, illegal *Increment) []porcupine.Annotation {
 const rowNames = `<script>%s.forEach((name, row) => { document.querySelectorAll('#canvas text')[row].textContent = name })</script>
 </body>`
 
-func nameRows(page []byte, workers []string, w io.Writer) error {
+// NameRows writes a page of Porcupine with a name for each row.
+func NameRows(page []byte, workers []string, w io.Writer) error {
 	names, err := json.Marshal(workers) // it escapes HTML
 	if err != nil {
 		return err

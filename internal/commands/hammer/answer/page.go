@@ -23,19 +23,20 @@ import (
 //go:embed page.css
 var pageCSS string
 
-// Page returns the answer for a browser or a printer. It takes its evidence from the runs in dir, which may be "".
+// Page returns the answer for a browser or a printer. Its commands name the runs in dir, which may be "".
 func Page(r *tally.Result, dir string) document.Document {
 	t := tableOf(r)
 	d := t.decision()
 	pictures := slices.Concat(
 		panel("panel", "What does a year cost?", t.yearChart(), document.Paragraphs(document.Usual, d.onYear)),
-		t.bestPicture(dir, document.Paragraphs(document.Usual, d.onLock)),
+		t.bestPicture(document.Paragraphs(document.Usual, d.onLock)),
 	)
-	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.legend()))
+	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.legend()), t.linkToPorcupine())
 	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + drawing.CalmCSS + pageCSS, Blocks: slices.Concat(
 		aside(heading(r)),
 		d.failures,
 		d.warnings,
+		t.bugs(dir, false),
 		panel("opening", "", panel("story", "", pictures), panel("breaks", "", breaks)),
 		d.accepted,
 		t.remarks(""),
@@ -46,6 +47,10 @@ func Page(r *tally.Result, dir string) document.Document {
 		folded(document.Page, "How this was measured", aside(t.method()...)),
 		one(document.Code{Label: "repeat", Text: r.Command}),
 	)}
+}
+
+func (t table) linkToPorcupine() []document.Block {
+	return one(document.Paragraph{Text: t.onPicture(), Link: "./" + t.r.PictureFile()})
 }
 
 func panel(class, heading string, blocks ...[]document.Block) []document.Block {
@@ -114,7 +119,7 @@ func (t table) worstFailure() string {
 }
 
 // bestPicture shows the incident that matters most, or else the whole test of the first lock.
-func (t table) bestPicture(dir string, conclusion []document.Block) []document.Block {
+func (t table) bestPicture(conclusion []document.Block) []document.Block {
 	var all []candidate
 	for _, l := range t.locks {
 		for _, row := range l.Rows {
@@ -131,7 +136,7 @@ func (t table) bestPicture(dir string, conclusion []document.Block) []document.B
 	if best.isFailure || best.Lost == 0 {
 		question = "How did two workers get the lock?"
 	}
-	figure := timeline(t.r, (&witness{table: t, dir: dir}).ofIncident(&best.Incident))
+	figure := timeline(t.r, best.Exhibit)
 	figure.Caption = joined(nameOf(best.row)+": "+best.Story, figure.Caption)
 	return panel("panel", question, one(figure), conclusion)
 }

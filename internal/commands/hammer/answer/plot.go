@@ -114,18 +114,18 @@ func plotKey(r *tally.Result) string {
 }
 
 // timeline draws who had the lock around an incident, and below that the value of the resource.
-func timeline(r *tally.Result, x *tally.Exhibit) document.Figure {
+func timeline(r *tally.Result, x tally.Exhibit) document.Figure {
 	t := x.Timeline
 	if len(t.Lanes) == 0 {
 		return document.Figure{}
 	}
 	k := drawing.Course{Width: halfWide, From: ms(t.From), To: ms(t.To), Panels: append(lanes(x), values(r, t))}
-	for _, b := range append(slices.Clip(x.Bands), *cmp.Or(t.Fault, new(tally.Band))) {
+	for _, b := range append(slices.Clip(t.Bands), *cmp.Or(t.Fault, new(tally.Band))) {
 		if b.Kind != "" && b.To.Milliseconds() >= t.From {
 			k.Bands = append(k.Bands, faultBand(b))
 		}
 	}
-	if s := x.Downtime; s.To > s.From && s.Outcome != tally.Held {
+	if s := t.Downtime; s.To > s.From {
 		k.Bands = append(k.Bands, downtimeBand(s))
 	}
 	k.Bands = append(k.Bands, overlaps(t)...)
@@ -154,7 +154,7 @@ func worstWrite(t tally.Timeline) (at int64, isFound bool) {
 }
 
 // lanes has one for each worker that the story names, and one for all others.
-func lanes(x *tally.Exhibit) (all []drawing.Panel) {
+func lanes(x tally.Exhibit) (all []drawing.Panel) {
 	named := strings.FieldsFunc(x.Story, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 	others := drawing.Panel{Name: "others", Height: 20}
 	for _, lane := range x.Timeline.Lanes {

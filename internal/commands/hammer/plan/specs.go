@@ -184,7 +184,7 @@ func laggingCrash(f Fault, t Times, on Target) []spec {
 	if f.IsWatched {
 		lag += t.Work
 	}
-	f.At /= 2 // the first holder, because with long work, the second could come after the lag
+	f.At /= 2                         // the first holder, because with long work, the second could come after the lag
 	death := spec{Kind: "crash-node"} // rivals that hang at a silent machine would hide the second holder
 	if f.IsWatched {
 		death.Nodes, death.Silent = machine, true

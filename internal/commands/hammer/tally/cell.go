@@ -25,6 +25,8 @@ type Tries struct {
 	// Run is the folder of the worst try, or of the first that broke. Detail is what the first fault has reported.
 	Run    string `json:"run"`
 	Detail string `json:"detail,omitempty"`
+	// Exhibit shows the try of Run. It is nil if an incident is the evidence.
+	Exhibit *Exhibit `json:"exhibit,omitempty"`
 }
 
 const mostOutages = 50
@@ -58,7 +60,7 @@ func (c Cell) WorstTries() Tries {
 
 func (t *Tries) add(more Tries) {
 	if more.Outcome != Broke && more.isWorse(*t) { // an incident is the evidence of a try that broke
-		t.Run = more.Run
+		t.Run, t.Exhibit = more.Run, more.Exhibit
 	}
 	t.N += more.N
 	t.Detail = cmp.Or(t.Detail, more.Detail)

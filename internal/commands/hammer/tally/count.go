@@ -164,6 +164,9 @@ func Count(run Run) (*Counts, error) {
 		c.countTries(n)
 		c.confirmLongLease(n)
 	}
+	for i, m := range n.Mistakes {
+		n.Mistakes[i].Exhibit = c.exhibitOfMistake(m)
+	}
 	c.measureTimes(n)
 	c.countContention(n, absences)
 	c.judgeEnding(n)

@@ -20,11 +20,10 @@ type Incident struct {
 	// At is the grant of its first holder, and Until the end of its last hold.
 	At    time.Duration `json:"at"`
 	Until time.Duration `json:"until,omitempty"`
-	Story string        `json:"story"`
 	// Rivals counts the grants that began while another worker had the lock. Lost is as in Harm.
-	Rivals   int      `json:"rivals"`
-	Lost     int64    `json:"lost"`
-	Timeline Timeline `json:"timeline"`
+	Rivals int   `json:"rivals"`
+	Lost   int64 `json:"lost"`
+	Exhibit
 }
 
 // The kinds of incident that no fault of the plan explains.
@@ -132,7 +131,7 @@ func (c *analyser) countIncidents(n *Counts) {
 		}
 		incident := Incident{Kind: kind, Round: c.Round, Run: c.Dir, At: x.from, Until: x.to, Rivals: len(x.rivals), Lost: x.lost}
 		if n.wants(incident) {
-			incident.Story, incident.Timeline = c.story(x), c.timeline(x)
+			incident.Exhibit = c.exhibitOfIncident(x)
 			n.Examples = append(n.Examples, incident)
 		}
 	}

@@ -25,6 +25,8 @@ type Mistake struct {
 	// Known names the mistake in the list of known bugs. IsStock is set if the library has it with its default settings.
 	Known   string `json:"known,omitempty"`
 	IsStock bool   `json:"is_stock,omitempty"`
+	// Exhibit is set only in Counts.Mistakes.
+	Exhibit *Exhibit `json:"exhibit,omitempty"`
 }
 
 // redsyncUse says whether a lock is redsync, and how it is set.

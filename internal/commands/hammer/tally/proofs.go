@@ -76,35 +76,37 @@ func (c *analyser) onStep(p *facts.Fault, step *history.FaultStep) string {
 }
 
 // clauses rewords the measurements of a history. A measurement that none matches is a clause already.
-var clauses = [][2]string{
-	{` \(pid [^)]*\)| at offset \d+$|simulated `, ""},
-	{`^(\w+): process state T.*`, "the process of $1 stood still"},
-	{`^(\w+): process state .*`, "the process of $1 ran again"},
-	{`^(\w+): (signal: |process )killed.*files were removed.*`, "$1 was dead, and came back without its files"},
-	{`^(\w+): (signal: |process )killed.*run id.*`, "$1 was dead, and came back"},
-	{`^(\w+): (signal: |process )killed.*`, "$1 was dead"},
-	{`^(\w+): run id.*`, "$1 ran as a new process"},
-	{`^(\w+): replica of`, "$1 was a replica of"},
-	{`^(\w+): it is`, "$1 was"},
-	{`^(\w+): (TIME|wall clock) ahead by \S+, then by`, "the clock of $1 was off by"},
-	{`^(\w+): still at offset.*`, "$1 missed a write of its master"},
-	{`^no answer to a PING (within \S+).*`, "a PING got no answer $1"},
-	{`^(\d+) bytes held back.*`, "$1 bytes were held back"},
-	{`^(\d+) connection\(s\) broken`, "it had broken $1 of the connections"},
-	{`^all delivered`, "all bytes had arrived"},
-	{`^(\d+) bytes were lost, none crossed`, "the cut had swallowed $1 bytes"},
-	{`^PING answered.*`, "a PING got an answer"},
-	{`^(PING took [^(]*)( on \d+ link.*| \(.*)`, "a $1"},
-	{`^link (\w+)>(\w+): no answer.*`, "a PING from $1 to $2 got no answer"},
-	{`^(\w+): `, "on $1, "},
+var clauses = []struct {
+	measurement *lazy.Regexp
+	words       string
+}{
+	{lazy.Compile(` \(pid [^)]*\)| at offset \d+$|simulated `), ""},
+	{lazy.Compile(`^(\w+): process state T.*`), "the process of $1 stood still"},
+	{lazy.Compile(`^(\w+): process state .*`), "the process of $1 ran again"},
+	{lazy.Compile(`^(\w+): (signal: |process )killed.*files were removed.*`), "$1 was dead, and came back without its files"},
+	{lazy.Compile(`^(\w+): (signal: |process )killed.*run id.*`), "$1 was dead, and came back"},
+	{lazy.Compile(`^(\w+): (signal: |process )killed.*`), "$1 was dead"},
+	{lazy.Compile(`^(\w+): run id.*`), "$1 ran as a new process"},
+	{lazy.Compile(`^(\w+): replica of`), "$1 was a replica of"},
+	{lazy.Compile(`^(\w+): it is`), "$1 was"},
+	{lazy.Compile(`^(\w+): (TIME|wall clock) ahead by \S+, then by`), "the clock of $1 was off by"},
+	{lazy.Compile(`^(\w+): still at offset.*`), "$1 missed a write of its master"},
+	{lazy.Compile(`^no answer to a PING (within \S+).*`), "a PING got no answer $1"},
+	{lazy.Compile(`^(\d+) bytes held back.*`), "$1 bytes were held back"},
+	{lazy.Compile(`^(\d+) connection\(s\) broken`), "it had broken $1 of the connections"},
+	{lazy.Compile(`^all delivered`), "all bytes had arrived"},
+	{lazy.Compile(`^(\d+) bytes were lost, none crossed`), "the cut had swallowed $1 bytes"},
+	{lazy.Compile(`^PING answered.*`), "a PING got an answer"},
+	{lazy.Compile(`^(PING took [^(]*)( on \d+ link.*| \(.*)`), "a $1"},
+	{lazy.Compile(`^link (\w+)>(\w+): no answer.*`), "a PING from $1 to $2 got no answer"},
+	{lazy.Compile(`^(\w+): `), "on $1, "},
 }
 
 func observed(proof string) string {
 	parts := strings.Split(proof, "; ")
 	for _, clause := range clauses {
-		measurement := lazy.Compile(clause[0])
 		for i := range parts {
-			parts[i] = measurement.ReplaceAllString(parts[i], clause[1])
+			parts[i] = clause.measurement.ReplaceAllString(parts[i], clause.words)
 		}
 	}
 	return plural.List(parts, "and")

@@ -50,7 +50,8 @@ func (c *analyser) countRandom(n *Counts) {
 	}
 	if len(c.stuckFences) > 0 {
 		n.LastTry.Try = Try{Kind: plan.Random.Name, Outcome: Stuck, Work: Stuck, StuckFence: true}
-		n.addTries(Tries{Try: n.LastTry.Try, N: 1, Run: c.Dir})
+		before := period{From: max(0, c.stuckFences[0].T-3*c.ttl()), To: c.stuckFences[0].T}
+		n.addTries(Tries{Try: n.LastTry.Try, N: 1, Run: c.Dir, Exhibit: c.exhibitAround(before, "Random faults hit the servers of the lock.")})
 	}
 	if len(c.lock.Grants) > 0 {
 		x.Idle = summable(float64(c.meter.Within(period{To: c.workEnd()}).Lost) / float64(c.workEnd()))
@@ -141,6 +142,8 @@ type Evidence struct {
 	To    time.Duration `json:"to"`
 	// Fewest is the number of faults in a run that was shrunk. It is nil for a whole round.
 	Fewest *int `json:"fewest_faults,omitempty"`
+	// Shrunk shows the bug in a run that was shrunk.
+	Shrunk *Exhibit `json:"shrunk,omitempty"`
 	// File is the failure file in the folder of the call. Unsaved says why there is none.
 	File    string `json:"file,omitempty"`
 	Unsaved string `json:"unsaved,omitempty"`

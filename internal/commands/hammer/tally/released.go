@@ -3,12 +3,16 @@ package tally
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/remedy"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/text/duration"
 )
 
@@ -109,9 +113,80 @@ func (d releasedDegrees) Degree(o Outcome, workers int) (inCell, inSentence stri
 	return "", ""
 }
 
-// isReleasedAs reports whether an earlier release may have saved a try with another outcome for its work.
+// PictureFile returns the name of Porcupine's picture in the folder of the call, or "".
+func (r *Result) PictureFile() string {
+	switch {
+	case !r.HasPicture:
+		return ""
+	case r.CountsStandstills():
+		return "porcupine-first.html"
+	}
+	return Picture
+}
+
+// AddExhibits counts the runs in dir again if the result is from 622013f7 or earlier, which saved only a part of the
+// evidence. It leaves out each run that is gone or damaged.
+func (r *Result) AddExhibits(dir string) {
+	if !r.CountsStandstills() || dir == "" {
+		return
+	}
+	_ = concurrent.Each(r.Locks(), func(l *Lock) error {
+		for _, row := range l.Rows {
+			for _, run := range row.savedRuns() {
+				if again := r.countAgain(dir, run); again != nil {
+					row.takeExhibits(again, run, r.Method)
+				}
+			}
+		}
+		return nil
+	})
+}
+
+func (r *Result) countAgain(dir, run string) *Counts {
+	if !filepath.IsLocal(run) {
+		return nil
+	}
+	saved, err := results.OpenRun(filepath.Join(dir, run))
+	if err != nil {
+		return nil
+	}
+	h, err := saved.History()
+	if err != nil {
+		return nil
+	}
+	s, err := scenario.LoadSaved(filepath.Join(saved.Dir, results.ScenarioFile))
+	if err != nil {
+		return nil
+	}
+	x := RunOf(h, s)
+	if r.Method > 3 || !r.IsRandom() { // 0.9.0 judged a random round again
+		x.Verdict = saved.Verdict
+	}
+	counts, _ := Count(x)
+	return counts
+}
+
+func (c *Counts) takeExhibits(again *Counts, run string, method int) {
+	for i, x := range c.Examples {
+		if j := slices.IndexFunc(again.Examples, func(y Incident) bool { return y.At == x.At }); x.Run == run && j >= 0 {
+			c.Examples[i].Exhibit = again.Examples[j].Exhibit
+		}
+	}
+	for i, m := range c.Mistakes {
+		if j := slices.IndexFunc(again.Mistakes, func(n Mistake) bool { return n.Name == m.Name }); m.Run == run && j >= 0 {
+			c.Mistakes[i].Exhibit = again.Mistakes[j].Exhibit
+		}
+	}
+	for i, saved := range c.Tries {
+		if alike := Cell(again.Tries).Where(func(t Try) bool { return isReleasedAs(t, saved.Try, method) }); saved.Run == run && len(alike) > 0 {
+			c.Tries[i].Exhibit = alike.WorstTries().Exhibit
+		}
+	}
+}
+
+// isReleasedAs reports whether an earlier release may have saved a try so, with any outcome for its work.
 func isReleasedAs(t, saved Try, method int) bool {
 	isAlike := func(o Outcome) bool { return (t.Outcome == o) == (saved.Outcome == o) }
 	isSameHold := method < 3 || t.Hold == saved.Hold && t.StuckFence == saved.StuckFence
-	return method < 5 && t.Kind == saved.Kind && isSameHold && isAlike(Broke) && isAlike(Untested)
+	return t.Kind == saved.Kind && isSameHold && isAlike(Broke) && isAlike(Untested)
 }

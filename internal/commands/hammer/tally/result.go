@@ -21,7 +21,7 @@ const (
 	File    = "hammer.json"
 	Page    = "hammer.html"
 	Plots   = "hammer.svg"
-	Picture = "porcupine-first.html"
+	Picture = "porcupine.html"
 )
 
 // Version is the version of the format of File.
@@ -55,7 +55,7 @@ type Result struct {
 	Accept []string `json:"accept,omitempty"`
 	// Unfinished says why the call ended early.
 	Unfinished string `json:"unfinished,omitempty"`
-	// HasPicture is set if the folder has the file Picture.
+	// HasPicture is set if the folder has Porcupine's picture, see PictureFile.
 	HasPicture bool   `json:"has_picture,omitempty"`
 	Rows       []*Row `json:"rows"`
 	// Year is nil unless the call had staged faults of servers, and has finished.

@@ -78,7 +78,7 @@ func (r *Result) AddShard(part *Result) (runs []string) {
 	return runs
 }
 
-// savedRuns returns each run to which the counts of random faults refer, once.
+// savedRuns returns each run to which the counts refer, once.
 func (c *Counts) savedRuns() (all []string) {
 	for _, x := range c.Examples {
 		all = append(all, x.Run)

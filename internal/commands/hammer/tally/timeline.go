@@ -10,10 +10,13 @@ import (
 
 // Timeline shows the seconds around an incident. Its times are milliseconds since the start of the run.
 type Timeline struct {
-	From  int64  `json:"from"`
-	To    int64  `json:"to"`
-	Fault *Band  `json:"fault,omitempty"`
-	Lanes []Lane `json:"lanes"`
+	From  int64 `json:"from"`
+	To    int64 `json:"to"`
+	Fault *Band `json:"fault,omitempty"`
+	// Bands has the faults nearby, if no single one is the cause. Downtime is when the jobs of a try were late.
+	Bands    []Band   `json:"bands,omitempty"`
+	Downtime Downtime `json:"downtime,omitzero"`
+	Lanes    []Lane   `json:"lanes"`
 	// Values has the time and the new value of each accepted write. Wrong and Refused have the times of the writes
 	// that made the data wrong, and of the refused operations.
 	Values  [][2]int64 `json:"values"`
@@ -43,7 +46,7 @@ func (c *analyser) timeline(x *conflict) Timeline {
 			shown.From = min(shown.From, band.From)
 		}
 	}
-	t := c.timelineOf(shown)
+	t := c.timelineOf(withMargin(shown))
 	t.Fault = band
 	for i := range t.Lanes {
 		if t.Lanes[i].Worker == x.first.Host {
@@ -53,11 +56,28 @@ func (c *analyser) timeline(x *conflict) Timeline {
 	return t
 }
 
-// timelineOf shows a period with a margin.
+func withMargin(p period) period {
+	margin := max(p.Length()/8, 100*time.Millisecond)
+	return period{From: max(p.From-margin, 0), To: p.To + margin}
+}
+
+// withOneHolder returns the time around a moment that lies between two overlaps of holds.
+func (c *analyser) withOneHolder(at time.Duration) period {
+	p := period{To: c.end()}
+	for rival, open := range c.r.Admits(c.holds).Excess {
+		if rival.StartT > at {
+			p.To = min(p.To, rival.StartT-1)
+			continue
+		}
+		for _, first := range open {
+			p.From = max(p.From, min(first.EndT, rival.EndT)+1)
+		}
+	}
+	return p
+}
+
 func (c *analyser) timelineOf(p period) (t Timeline) {
 	from, to := p.From, p.To
-	margin := max((to-from)/8, 100*time.Millisecond)
-	from, to = max(from-margin, 0), to+margin
 	shown := slices.DeleteFunc(slices.Clone(c.holds), func(s facts.Interval) bool { return s.EndT < from || s.StartT > to })
 	if len(shown) > maxMarks {
 		shown, to = shown[:maxMarks], shown[maxMarks].StartT

@@ -249,6 +249,7 @@ func (c *analyser) tries(yield func(*fault, time.Duration) bool) {
 func (c *analyser) countTries(n *Counts) {
 	for f, end := range c.tries {
 		t, late := c.try(f, end)
+		t.Exhibit = c.exhibitOfTry(f, t.Try, late)
 		n.addTries(t)
 		n.LastTry = NumberedTry{f.try, t.Try}
 		if t.Work == Down || t.Work == Stuck {
