@@ -266,6 +266,10 @@ func (j *judge) tellSuperseded(g, g2 *facts.Grant, p int64, told ...string) stri
 
 // tellOverwrite describes the write e, which undid the previous write in the ledger.
 func (j *judge) tellOverwrite(x *facts.Resource, above, e *facts.Entry, missing int) string {
+	isLate := func(w *facts.Entry) bool { return w != nil && j.r.Superseded(w.Effect()) != nil }
+	if missing > 0 && isLate(above) && !isLate(e) && !x.Follows(above.Event.Before, above) { // e only met the damage
+		return tellLoss(x, above, missing) + j.tellWriter(above, nil) + fmt.Sprintf(". %s then wrote %d", e.Op.Call.Host, j.r.Rules.Shown(e.Event.Value))
+	}
 	return tellLoss(x, e, missing) + j.tellWriter(e, above)
 }
 

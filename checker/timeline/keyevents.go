@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/workloads/workload"
 	"lockchaos/internal/text/targets"
 )
 
@@ -39,7 +40,7 @@ type storyteller struct {
 // moments lists the deciding moments of a finding: its events, and some context that its text
 // does not mention. Context is the end of the lease, the end of a pause, the read before a
 // lost write, and the refusal by the guard.
-func moments(r *facts.Run, f *checker.Finding) []Moment {
+func moments(r *facts.Run, f *checker.Finding) (all []Moment, refusal string) {
 	s := &storyteller{r: r}
 	for _, seq := range f.Events {
 		s.event(&r.History.Events[seq-1], f.ID)
@@ -51,11 +52,11 @@ func moments(r *facts.Run, f *checker.Finding) []Moment {
 		}
 		s.leaseEnd(g, f)
 		if i == 0 && f.Contained {
-			s.refusal(g)
+			refusal = s.refusal(g)
 		}
 		s.resume(g, f)
 	}
-	return s.settle()
+	return s.settle(), refusal
 }
 
 func (s *storyteller) add(p int64, seq int64, t time.Duration, lane string, op int64, format string, args ...any) {
@@ -202,19 +203,30 @@ func (s *storyteller) leaseEnd(g *facts.Grant, f *checker.Finding) {
 	}
 }
 
-// refusal adds the first operation of a superseded grant that the guard refused.
-func (s *storyteller) refusal(g *facts.Grant) {
+// refusal adds the first operation of a superseded grant that the guard refused. It returns a sentence on why, or "".
+func (s *storyteller) refusal(g *facts.Grant) string {
 	l := lockOf(s.r, g.Acquire)
 	if l == nil {
-		return
+		return ""
 	}
+	highest := new(history.Event) // the call with the highest token that the fence has checked and accepted
 	for _, e := range s.r.Effects(l) {
-		if e.Grant == g && !e.OK && s.r.Superseded(e) != nil {
-			s.operation(e.Op.Call, "")
-			s.effect(e.Op, "")
-			return
+		call := e.Op.Call
+		if e.OK && call.Token > highest.Token && (e.Do == history.Write || s.r.Form.Fence.Reads) {
+			highest = call
 		}
+		if e.Grant != g || e.OK || s.r.Superseded(e) == nil {
+			continue
+		}
+		s.operation(call, "")
+		s.effect(e.Op, "")
+		refused := fmt.Sprintf("The resource refused the %s of %s", e.Do, g.Host)
+		if s.r.Form.Relies == workload.Tokens && call.Token < highest.Token {
+			return fmt.Sprintf("%s, because its token %d was too low: %s had already used token %d.", refused, call.Token, highest.Host, highest.Token)
+		}
+		return fmt.Sprintf("%s. Its guard: %s.", refused, s.r.Form.About)
 	}
+	return ""
 }
 
 // resume adds the end of a pause that is part of the finding.

@@ -42,6 +42,8 @@ type Timeline struct {
 	Masters []Master `json:"masters,omitempty"`
 	// Moments lists the deciding moments in order of time. The story uses the same numbers.
 	Moments []Moment `json:"moments"`
+	// Refusal says why the guard refused the worker of the finding, or is "".
+	Refusal string `json:"refusal,omitempty"`
 
 	Closest *Closest  `json:"closest,omitempty"`
 	Latency []Latency `json:"latency"` // for the whole run
@@ -165,7 +167,7 @@ func timeline(r *facts.Run, v *checker.Verdict) *Timeline {
 		}
 	}
 	if t.Finding >= 0 {
-		t.Moments = moments(r, &v.Findings[t.Finding])
+		t.Moments, t.Refusal = moments(r, &v.Findings[t.Finding])
 	}
 	window(r, t, v)
 	fill(r, t)

@@ -227,7 +227,7 @@ func TestPlaygroundInBrowser(t *testing.T) {
 	const outcome = `document.querySelector("#result [data-outcome]").dataset.outcome === "%s"`
 	x.do(t, chromedp.Evaluate[chromedp.Void](fmt.Sprintf(choose, "fence")))
 	x.until(t, fmt.Sprintf(outcome, "safe"))
-	if text := x.eval(t, `document.querySelector("#result").textContent`); !strings.Contains(text, "the guard at the resource prevented damage (stale operations refused: 1)") || !strings.Contains(text, "guards: [fence]") {
+	if text := x.eval(t, `document.querySelector("#result").textContent`); !strings.Contains(text, "refused the write of w1") || !strings.Contains(text, "guards: [fence]") {
 		t.Errorf("with a fence it says %s", text)
 	}
 	if where := x.eval(t, `location.search`); !strings.Contains(where, "guard=fence") {

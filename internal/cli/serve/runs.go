@@ -38,7 +38,7 @@ var textFiles = []string{results.HistoryFile, packed, results.VerdictFile, resul
 // packed is the name of a compressed history. The browser decompresses it.
 const packed = results.HistoryFile + history.Packed
 
-var picture = regexp.MustCompile(`^porcupine-[a-z-]+\.html$`)
+var picture = regexp.MustCompile(`^porcupine(-[a-z-]+)?\.html$`)
 
 // runs serves a path of the results: a file of a run, or a report of all runs at or below a
 // directory.

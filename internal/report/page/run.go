@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -72,10 +73,12 @@ func story(t *report.RunSummary, tl *timeline.Timeline) string {
 	text := t.Story
 	if text == "" {
 		return ""
-	} else if tl != nil {
-		text = number(t, tl)
 	}
-	return fmt.Sprintf("%s%s. %s (%s)", t.Held(), text, fault(t.Blame), t.Kinds)
+	consequence := fault(t.Blame)
+	if tl != nil {
+		text, consequence = number(t, tl), cmp.Or(consequence, tl.Refusal)
+	}
+	return fmt.Sprintf("%s%s. %s (%s)", t.Held(), text, consequence, t.Kinds)
 }
 
 const legend = "Workers: a full bar means that the worker believes that it holds the lock; a light bar is its lease. " +

@@ -9,10 +9,12 @@ import (
 	"fmt"
 	"html/template"
 	"net/url"
+	"slices"
 	"sync"
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/timeline"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/report"
@@ -108,7 +110,7 @@ func (p Player) result(ctx context.Context, q url.Values) (*result, error) {
 		return nil, err
 	}
 	return &result{
-		Mark: t.Mark, Headline: headline(t, a.Verdict), Run: template.HTML(b.String()), YAML: string(s.Source),
+		Mark: t.Mark, Headline: headline(t, a), Run: template.HTML(b.String()), YAML: string(s.Source),
 		File:    template.URL("data:application/yaml;base64," + base64.StdEncoding.EncodeToString(s.Source)),
 		Command: c.Command(), Took: fmt.Sprintf("%d ms", end.Sub(start).Milliseconds()), End: a.Timeline.End.Milliseconds(),
 	}, nil
@@ -141,12 +143,19 @@ func (p Player) summary(c Choice, s *scenario.Scenario, a *Answer, start, end ti
 }
 
 // headline describes the result in one line.
-func headline(t *report.RunSummary, v *checker.Verdict) string {
+func headline(t *report.RunSummary, a *Answer) string {
+	v := a.Verdict
+	f := v.Failure()
+	late := slices.IndexFunc(a.Timeline.Grants, func(g timeline.Grant) bool {
+		return f != nil && f.ID == checker.StaleHolder && f.Blame == checker.BlameHolder && g.Grant == f.Grants[0]
+	})
 	switch {
+	case v.Outcome == checker.Violated && late >= 0:
+		return "broken: " + a.Timeline.Grants[late].Host + " went on after it had lost the lock"
 	case v.Outcome == checker.Violated:
 		return "broken, blame: " + t.Blame
 	case v.Outcome == checker.Safe && v.Lock == checker.Violated:
-		return fmt.Sprintf("safe: the lock failed, but the guard at the resource prevented damage (stale operations refused: %d)", v.Counts.Stale)
+		return "safe: the lock failed, but the guard at the resource prevented damage"
 	}
 	return string(v.Outcome)
 }
