@@ -148,13 +148,28 @@ type HostSpec struct {
 	Settings map[string]any
 	// Clock is set if faults will change the host's clock.
 	Clock bool
-	// Sentinel is the only Sentinel whose address the host gets. If it is empty, the host gets all.
+	// Sentinel is the one with which the host begins, or "". See SentinelsOf.
 	Sentinel string `json:",omitempty"`
 }
 
-// StartsWith reports whether a host gets the address of a Sentinel.
-func (s Spec) StartsWith(host, sentinel string) bool {
-	return !slices.ContainsFunc(s.Hosts, func(h HostSpec) bool { return h.Name == host && h.Sentinel != "" && h.Sentinel != sentinel })
+// SentinelsOf returns the Sentinels whose addresses a host gets, in their order. Our own host gets only its first one,
+// because go-redis asks all at once, and then learns the others. Some other clients know only those that they get.
+func (s Spec) SentinelsOf(host string) (names []string) {
+	for _, n := range s.Nodes {
+		if n.Role == RoleSentinel {
+			names = append(names, n.Name)
+		}
+	}
+	for _, h := range s.Hosts {
+		switch first := slices.Index(names, h.Sentinel); {
+		case h.Name != host || first < 0:
+		case len(h.Command) == 0:
+			return names[first : first+1]
+		default:
+			return slices.Concat(names[first:], names[:first])
+		}
+	}
+	return names
 }
 
 // Cluster is a running cluster. Close stops everything that the cluster started.

@@ -91,13 +91,12 @@ func (c *Cluster) sentinelInit(name string) *host.SentinelInit {
 	}
 	s := &host.SentinelInit{Master: cluster.Service, Addresses: map[string]string{}}
 	for _, n := range c.group.Nodes {
-		link := c.links[pair{name, n.Name}].Addr()
 		if n.Announced.IsValid() {
-			s.Addresses[n.Announced.String()] = link
+			s.Addresses[n.Announced.String()] = c.links[pair{name, n.Name}].Addr()
 		}
-		if n.Role == cluster.RoleSentinel && c.spec.StartsWith(name, n.Name) {
-			s.Sentinels = append(s.Sentinels, link)
-		}
+	}
+	for _, sentinel := range c.spec.SentinelsOf(name) {
+		s.Sentinels = append(s.Sentinels, c.links[pair{name, sentinel}].Addr())
 	}
 	return s
 }

@@ -62,10 +62,8 @@ func newGroup(c *Cluster, draw func(...string) *draws.Stream) *group {
 // sentinelInit returns the addresses with which a host begins.
 func (g *group) sentinelInit(name string) *host.SentinelInit {
 	init := &host.SentinelInit{Master: cluster.Service}
-	for _, s := range g.sentinels {
-		if g.c.spec.StartsWith(name, s) {
-			init.Sentinels = append(init.Sentinels, address(s).String())
-		}
+	for _, s := range g.c.spec.SentinelsOf(name) {
+		init.Sentinels = append(init.Sentinels, address(s).String())
 	}
 	return init
 }

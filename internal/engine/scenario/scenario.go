@@ -47,8 +47,8 @@ type Scenario struct {
 	// The processor cores that each worker of a built-in lock is assumed to have. The pool of go-redis has ten
 	// connections for each, and stays with a dead server until that many dials have failed. Default: 8.
 	Cores int `yaml:"cores,omitempty"`
-	// Pins the workers to Sentinels, which they take in turn: with [s1, s2], w1 and w3 get only the address of s1. By
-	// default, each worker gets all addresses, and go-redis stays with the Sentinel that answers first.
+	// The Sentinels with which the workers begin, in turn: with [s1, s2], w1 and w3 begin with s1. A built-in lock gets
+	// only that address, because go-redis stays with the Sentinel that answers first. An adapter gets all, with that one first.
 	FirstSentinels []string `yaml:"first_sentinels,omitempty"`
 	// The work that each worker repeats under the lock.
 	Workload Workload `yaml:"workload"`
