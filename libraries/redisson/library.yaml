@@ -19,7 +19,7 @@ forms:
   - {name: semaphore, about: getPermitExpirableSemaphore with two permits, leased: true}
   - {name: spin, about: getSpinLock}
   - {name: multi, about: a MultiLock of two locks with a fixed lease, leased: true}
-  - {name: redlock, about: RedissonRedLock, leased: true, nodes: ["3", "5"]}
+  - {name: redlock, about: RedissonRedLock; 4.8.0 marks it as deprecated, leased: true, nodes: ["3", "5"]}
 options:
   timeout: duration
   connectTimeout: duration

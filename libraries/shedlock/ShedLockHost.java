@@ -3,15 +3,13 @@ import java.time.Duration;
 import java.util.*;
 import net.javacrumbs.shedlock.core.*;
 import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
-import org.springframework.data.redis.connection.*;
-import org.springframework.data.redis.connection.lettuce.*;
 
 public final class ShedLockHost {
 	private ShedLockHost() {}
 
 	public static void main(String[] args) {
 		Hostkit.serve(Map.of("ttl", true, "clients", true, "threads", true, "names", true, "release_twice", true, "key", "job-lock:default:{lock}"), init -> {
-			RedisLockProvider.Builder builder = new RedisLockProvider.Builder(connect(init));
+			RedisLockProvider.Builder builder = new RedisLockProvider.Builder(SpringRedis.connect(init));
 			if (List.of(args).contains("safe-update")) Hostkit.call(builder, "safeUpdate", true);
 			LockProvider provider = builder.build();
 			return (name, ask) -> {
@@ -20,19 +18,5 @@ public final class ShedLockHost {
 				return provider.lock(new LockConfiguration(ClockProvider.now(), name, lease, atLeast)).map(lock -> new ShedLockGrant(lock, lease)).orElse(null);
 			};
 		});
-	}
-
-	private static RedisConnectionFactory connect(Hostkit.Init init) {
-		String[] node = init.nodes().split(":");
-		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(node[0], Integer.parseInt(node[1]));
-		server.setPassword(RedisPassword.of(init.password()));
-		Duration timeout = Duration.ofMillis(init.option("commandTimeout", 60_000));
-		LettuceConnectionFactory factory = new LettuceConnectionFactory(server, LettuceClientConfiguration.builder().commandTimeout(timeout).build());
-		factory.setShareNativeConnection(!"false".equals(init.options().get("shareNativeConnection")));
-		factory.setValidateConnection("true".equals(init.options().get("validateConnection")));
-		factory.afterPropertiesSet();
-		init.toClose().add(factory::destroy);
-		factory.getConnection().close(); // opens the shared connection
-		return factory;
 	}
 }

@@ -10,8 +10,9 @@ oldest: 6.10.0
 host: ShedLockHost.java
 client: Lettuce
 needs:
-  - files: [ShedLockGrant.java]
+  - files: [ShedLockGrant.java, ../spring-integration/SpringRedis.java]
     packages: [io.lettuce:lettuce-core@7.9.0.RELEASE, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
+nodes: ["1", sentinel]
 forms:
   - {name: default, about: the provider without settings}
   - {name: safe-update, about: with safeUpdate}

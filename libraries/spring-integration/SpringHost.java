@@ -3,8 +3,6 @@ import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.locks.Lock;
-import org.springframework.data.redis.connection.*;
-import org.springframework.data.redis.connection.lettuce.*;
 import org.springframework.integration.redis.util.RedisLockRegistry;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
@@ -32,17 +30,8 @@ public final class SpringHost {
 
 	private SpringHost(Hostkit.Init init, boolean subscribes) throws Exception {
 		ttlMs = init.ttlMs();
-		String[] node = init.nodes().split(":");
-		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(node[0], Integer.parseInt(node[1]));
-		server.setPassword(RedisPassword.of(init.password()));
-		Duration timeout = Duration.ofMillis(init.option("commandTimeout", 60_000));
-		LettuceConnectionFactory factory = new LettuceConnectionFactory(server, LettuceClientConfiguration.builder().commandTimeout(timeout).build());
-		factory.setShareNativeConnection(!"false".equals(init.options().get("shareNativeConnection")));
-		factory.setValidateConnection("true".equals(init.options().get("validateConnection")));
-		factory.afterPropertiesSet();
-		registry = new RedisLockRegistry(factory, "locks", init.ttlMs());
-		init.toClose().addAll(List.<AutoCloseable>of(factory::destroy, registry::destroy));
-		factory.getConnection().close(); // opens the shared connection
+		registry = new RedisLockRegistry(SpringRedis.connect(init), "locks", init.ttlMs());
+		init.toClose().add(registry::destroy);
 		ownLeases = Hostkit.method(registry, "renewLock", 2) != null;
 		if (subscribes) {
 			java.lang.reflect.Method setter = Hostkit.method(registry, "setRedisLockType", 1);

@@ -1,10 +1,5 @@
 // LockRegistryLeaderInitiator of Spring Integration, on a RedisLockRegistry, as a host of lockchaos.
 import java.io.IOException;
-import java.time.Duration;
-import org.springframework.data.redis.connection.RedisPassword;
-import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
-import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
-import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.integration.leader.AbstractCandidate;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.redis.util.RedisLockRegistry;
@@ -27,24 +22,12 @@ public final class SpringLeaderHost extends AbstractCandidate {
 	public static void main(String[] args) throws IOException {
 		HostkitElection.serve(candidate -> {
 			Hostkit.Init init = candidate.init();
-			RedisLockRegistry registry = new RedisLockRegistry(connect(init), "locks", init.ttlMs());
+			RedisLockRegistry registry = new RedisLockRegistry(SpringRedis.connect(init), "locks", init.ttlMs());
 			LockRegistryLeaderInitiator initiator = new LockRegistryLeaderInitiator(registry, new SpringLeaderHost(candidate));
 			init.toClose().add(registry::destroy);
 			init.toClose().add(initiator::destroy);
 			candidate.start(initiator::start);
 			candidate.stop(initiator::stop);
 		});
-	}
-
-	private static LettuceConnectionFactory connect(Hostkit.Init init) {
-		String[] node = init.nodes().split(":");
-		RedisStandaloneConfiguration server = new RedisStandaloneConfiguration(node[0], Integer.parseInt(node[1]));
-		server.setPassword(RedisPassword.of(init.password()));
-		Duration timeout = Duration.ofMillis(init.option("commandTimeout", 60_000));
-		LettuceConnectionFactory factory = new LettuceConnectionFactory(server, LettuceClientConfiguration.builder().commandTimeout(timeout).build());
-		factory.afterPropertiesSet();
-		init.toClose().add(factory::destroy);
-		factory.getConnection().close(); // opens the shared connection
-		return factory;
 	}
 }

@@ -7,7 +7,9 @@ oldest: 5.1.1.RELEASE
 host: SpringHost.java
 client: Lettuce
 needs:
-  - packages: [io.lettuce:lettuce-core@7.9.0.RELEASE, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
+  - files: [SpringRedis.java]
+    packages: [io.lettuce:lettuce-core@7.9.0.RELEASE, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
+nodes: ["1", sentinel]
 lease: 60s
 forms:
   - {name: spin, about: a waiter polls}
@@ -21,7 +23,7 @@ forms:
     host: SpringJdbcHost.java
     needs:
       - packages: [org.postgresql:postgresql@42.7.11, com.zaxxer:HikariCP@6.3.3, org.slf4j:slf4j-simple@2.0.17, org.slf4j:slf4j-api@2.0.17]
-  - {name: leader, about: LockRegistryLeaderInitiator on a RedisLockRegistry, election: true, host: SpringLeaderHost.java}
+  - {name: leader, about: LockRegistryLeaderInitiator on a RedisLockRegistry, election: true, nodes: ["1"], host: SpringLeaderHost.java}
 options:
   commandTimeout: duration
   shareNativeConnection: flag

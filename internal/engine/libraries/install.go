@@ -12,6 +12,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -39,11 +40,11 @@ func (h *Host) kit(dir string) (kits.Kit, error) {
 	tools, p := h.project()
 	files := tools.BuildFiles(p)
 	for _, name := range append([]string{p.Main}, h.needs().Files...) {
-		content, err := folders.ReadFile(h.library.recipe.folder + "/" + name)
+		content, err := folders.ReadFile(path.Join(h.library.recipe.folder, name))
 		if err != nil {
 			return kits.Kit{}, err
 		}
-		files[name] = bytes.TrimPrefix(content, []byte("//go:build ignore\n\n")) // our own module must not compile it
+		files[path.Base(name)] = bytes.TrimPrefix(content, []byte("//go:build ignore\n\n")) // our own module must not compile it
 	}
 	offered := kits.Kits()
 	if h.IsElection() {
