@@ -4,5 +4,6 @@ ecosystem: Go
 packages: [github.com/zeromicro/go-zero]
 version: 1.10.3
 host: host.go
+client: go-redis
 forms:
   - {name: lock, about: a second Acquire renews the lease}

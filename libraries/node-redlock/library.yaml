@@ -18,3 +18,5 @@ options:
   commandTimeout: duration
   reconnectOnError: flag
   socketTimeout: duration
+  failoverDetector: flag
+  sentinelCommandTimeout: duration

@@ -20,3 +20,5 @@ options:
   commandTimeout: duration
   reconnectOnError: flag
   socketTimeout: duration
+  failoverDetector: flag
+  sentinelCommandTimeout: duration

@@ -5,6 +5,7 @@ packages: [github.com/go-redsync/redsync/v4]
 version: 4.18.1
 oldest: 4.0.3
 host: host.go
+client: Go's redsync
 needs:
   - {since: 4.8.0, files: [goredis9.go]}
   - {files: [goredis8.go]}

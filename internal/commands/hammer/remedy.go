@@ -6,13 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/workloads/workload"
 )
@@ -22,7 +21,6 @@ import (
 // againstSilence says why a client waits for a server that gives no answer, and names a safe setting against that. It
 // is "" if the client does not wait, or if the lock has no other server.
 func againstSilence(l *lock) string {
-	library, _ := libraries.OfCommand(l.Command) // the column has checked it
 	switch {
 	case l.Servers == 1 || l.System.Service != cluster.KindRedis:
 		return ""
@@ -32,11 +30,8 @@ func againstSilence(l *lock) string {
 		return ""
 	}
 	words := "A client goes on only if each command has a timeout, after which it uses another server."
-	if library == nil {
-		return words
-	}
-	if client, setting, _ := library.Mend(plan.Silent.Name); setting.Code != "" {
-		words += fmt.Sprintf(" In %s, that is %s", client, setting.Code)
+	if cures := l.Cures(l.Trouble()); len(cures) > 0 {
+		words += fmt.Sprintf(" In %s, that is %s", l.Client, cures[len(cures)-1].Code)
 	}
 	return words
 }
@@ -69,43 +64,38 @@ var usualClients = map[string]string{"python": "redis-py", "node": "ioredis", "j
 
 // untriedRemedy is for a lock that we cannot run with the setting. seen may be nil. It returns nil if we know no setting.
 func untriedRemedy(l *lock, k *plan.Kind, seen *tally.Journal) *tally.Remedy {
-	name, isGuess := cmp.Or(seen, &tally.Journal{}).Client, false
-	if library, _ := libraries.OfCommand(l.Command); library != nil {
-		name, _, _ = library.Mend(k.Name)
-	}
+	name, isGuess := cmp.Or(l.Client, cmp.Or(seen, &tally.Journal{}).Client), false
 	for interpreter, client := range usualClients {
 		if name == "" && l.External() && strings.HasPrefix(filepath.Base(l.Command[0]), interpreter) {
 			name, isGuess = client, true
 		}
 	}
-	client, setting, known := libraries.MendOf(name, k.Name)
-	if !known {
+	cures := column.CuresOf(name, k.Name)
+	if cures == nil {
 		return nil
 	}
-	remedy := remedyOf(client, setting)
+	remedy := remedyOf(cures[0])
 	remedy.NotRun, remedy.Guessed = true, isGuess
 	return remedy
 }
 
-func remedyOf(client string, m libraries.Mend) *tally.Remedy {
-	return &tally.Remedy{Client: client, Code: m.Code, Price: m.Price, Otherwise: m.Otherwise, Caveats: m.Caveats()}
+func remedyOf(m column.Cure) *tally.Remedy {
+	return &tally.Remedy{Client: m.Client, Code: m.Code, Lock: m.Lock, Price: m.Price, Otherwise: m.Otherwise, Caveats: m.Caveats()}
 }
 
 // tryRemedy returns nil if we know nothing about the client.
 func (c *Call) tryRemedy(ctx context.Context, batch runner.Batch, l *lock, k *plan.Kind) (*tally.Remedy, error) {
-	library, _ := libraries.OfCommand(l.Command) // the column has checked it
-	if library == nil {
+	if l.isUsers() {
 		return untriedRemedy(l, k, nil), nil
 	}
-	client, setting, known := library.Mend(k.Name)
-	if !known {
+	cures := l.Cures(k.Name)
+	if cures == nil {
 		return nil, nil
 	}
-	remedy := remedyOf(client, setting)
-	if remedy.Code == "" {
+	remedy := remedyOf(cures[0])
+	if remedy.Lock == "" {
 		return remedy, nil
 	}
-	remedy.Lock = withOptions(l.Text, setting.Options)
 	changed, err := parseLocks([]string{remedy.Lock}, c.servers)
 	if err != nil {
 		return nil, err
@@ -129,15 +119,4 @@ func (c *Call) tryRemedy(ctx context.Context, batch runner.Batch, l *lock, k *pl
 	}
 	remedy.Untested = remedy.With == nil
 	return remedy, j.savePage(batch.Dir)
-}
-
-// withOptions returns the text of a library with options, in place of those of the same names.
-func withOptions(text string, options []string) string {
-	parts := strings.Split(text, ":")
-	for _, option := range options {
-		name, _, _ := strings.Cut(option, "=")
-		parts = slices.DeleteFunc(parts, func(part string) bool { return strings.HasPrefix(part, name+"=") })
-		parts = append(parts, option)
-	}
-	return strings.Join(parts, ":")
 }

@@ -13,7 +13,6 @@ import (
 
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/scenario"
 )
 
@@ -140,20 +139,6 @@ func parse(text string, s Settings) (*Column, error) {
 func (c *Column) nameLibrary(text string, chosen []string) {
 	c.Head, _, _ = strings.Cut(c.Lock.Title(), ",")
 	c.Variant = cmp.Or(strings.Join(append(strings.Split(text, ":")[1:], chosen...), ":"), Plain)
-}
-
-func (c *Column) client() string {
-	if h, _ := libraries.OfCommand(c.Command); h != nil && c.System.Service == "" {
-		client, _, _ := h.Mend("")
-		return client
-	}
-	switch {
-	case c.External(), c.System.Service != "":
-		return ""
-	case usesRedsync(c.System):
-		return "Go's redsync"
-	}
-	return "go-redis"
 }
 
 // addOptions adds our token, unless the column says otherwise.

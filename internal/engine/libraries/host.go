@@ -114,6 +114,9 @@ func (h *Host) Lease() time.Duration {
 	return h.library.recipe.Lease
 }
 
+// Client names the Redis client of the library, or is "".
+func (h *Host) Client() string { return h.library.recipe.Client }
+
 // EndsWithSession reports whether the lock lasts as long as its connection, and has no lease.
 func (h *Host) EndsWithSession() bool { return h.library.recipe.form(h.form).Session }
 

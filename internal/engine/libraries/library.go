@@ -40,7 +40,7 @@ type Library struct {
 type recipe struct {
 	Like    string // a fork has the recipe of this library
 	Host    string // the main file
-	Client  string // its Redis client, see mends
+	Client  string // its Redis client, as the cures of a column name it
 	Needs   []needs
 	Nodes   []string      // the layouts of a form that names none; the first is the default
 	Forms   []form        // the first is the default

@@ -39,7 +39,7 @@ func (t table) conditions() []string {
 		all = append(all, "The --work can outlast the lease. Unless the lock renews it, that worker then works beside the next holder, without any fault. "+
 			"Our workers check their lease and skip the write, so the table does not count that.")
 	}
-	return slices.Concat(all, t.slowerWorkers(), t.byValue(t.slowerTry), t.byValue(changedDefaults), []string{onAddedTokens(t.r)}, t.onBareMajorities())
+	return slices.Concat(all, t.slowerWorkers(), t.byValue(t.slowerTry), []string{onAddedTokens(t.r)}, t.onBareMajorities())
 }
 
 // byValue joins the locks that have the same sentence. The sentence has a %s for their names, or is "".

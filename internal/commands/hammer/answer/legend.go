@@ -61,7 +61,7 @@ func (t table) shows(o tally.Outcome) bool {
 
 // legend stands below the first table.
 func (t table) legend() string {
-	return joined(t.shortLegend(), t.onPorcupine(), joined(t.clients()...))
+	return joined(t.shortLegend(), t.onPorcupine(), joined(t.clients()...), joined(t.byValue(changedDefaults)...))
 }
 
 // shortLegend explains only the words that a reader cannot guess.
