@@ -46,7 +46,7 @@ func hammerCommand() *cobra.Command { return newHammerFlags().command() }
 
 const hammerHelp = `hammer shows what each fault does to a lock: whether two workers get it at once, and whether the work goes on. The workers add 1 to a counter under the lock, while chaos injects the faults. By default, it tests one Redis, Sentinel and Redlock: each alone, with a fence, and with a version number. Every lock gets the same faults. It prints a table, and writes an HTML page with plots.
 
-It then simulates what a year costs with each lock, with your --ttl and --down-after or stock ones. It names the lock with the fewest machines whose minutes of outage fit --budget. --assume changes how often each machine fails, and for how long. Give a rate, a length or both:
+It then simulates what a year costs with each lock, with your --ttl and --down-after or stock ones. It names the lock with the fewest machines whose minutes of outage fit --budget. With --guard none, the fewest two holders decide among those that fit. --assume changes how often each machine fails, and for how long. Give a rate, a length or both:
   deaths=2/year,15m      It dies until its repair.
   crashes=2/year,100ms   It crashes, and is back at once.
   hangs=2/year,20s       It hangs.
@@ -54,7 +54,9 @@ It then simulates what a year costs with each lock, with your --ttl and --down-a
   splits=0.5/year,1m     It is cut off with a worker.
   jumps=0.5/year,1m      Its clock is set forward.
   upgrades=4/year,10s    It is stopped in its turn, a master after a planned failover.
-  jobs=2/s               The rate of jobs. Without it, --rest decides.
+  zones=0.5/year,2h      Its zone fails. The machines stand in three zones.
+  pauses=1/week,10s      A worker pauses. By default, none does.
+  jobs=2/s               The rate of jobs on all --keys. Without it, --rest decides.
 
 Faults of the worker that has the lock:
   pause              The worker checks its lease, and is paused until after the lease has ended.
@@ -131,6 +133,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	flags.StringVar(&o.Persistence, "persistence", "", "what Redis saves: none, snapshots, or an append-only file that it syncs everysec or always (default: everysec, but \"none\" for a plain built-in lock and \"always\" for one hardened Redis)")
 	flags.DurationVar(&o.DownAfter, "down-after", 0, "how long a master must be unreachable before it is replaced (default: 1s)")
 	flags.StringArrayVar(&o.Assume, "assume", nil, "an assumption of the year, such as deaths=2/year,15m, jobs=5/s or cores=8; repeat it for each one")
+	flags.IntVar(&o.Keys, "keys", 0, "how many equally busy locks the jobs of the year spread over, such as one for each customer (default: 1)")
 	flags.StringVar(&o.Budget, "budget", "", "the share of a year in which the work must go on, or the time in which it may stop, such as 30m (default: 99.99%)")
 	flags.StringVar(&o.Accept, "accept", "", "a file with the findings to tolerate, such as foreign-release, one on each line")
 	flags.StringVar(&f.on, "on", scenario.Local, worldHelp)
@@ -167,6 +170,9 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 		if value == 0 && f.flags.Changed(name) {
 			return nil, input.BadValue(name, "0s: expected more than 0")
 		}
+	}
+	if o.Keys == 0 && f.flags.Changed("keys") {
+		return nil, input.BadValue("keys", "0: expected 1 or more")
 	}
 	o.SaveFailure, o.Bubble, o.HasRest = saveCause, inBubble, f.flags.Changed("rest")
 	o.World, o.CheckHost, o.Command = f.on, checkHost, program.Name()+" hammer"

@@ -242,6 +242,7 @@ func planHammer(h scenario.HammerCall, world string, remote []string) (*hammer.C
 	args.text("faults", call.CommaList(h.Faults))
 	setFlag(&args, "for", (*time.Duration)(h.For), &o.For)
 	args.text("guard", call.CommaList(h.Guard))
+	setFlag(&args, "keys", h.Keys, &o.Keys)
 	args.text("locks", call.CommaList(h.Locks))
 	args.text("on", world)
 	args.text("persistence", h.Persistence)

@@ -49,6 +49,7 @@ type Server struct {
 	clients []*redis.Client
 	cluster *redis.ClusterClient // nil outside a Redis Cluster
 	locks   map[string]locks.Locker
+	sharer  locks.Sharer // the first lock, or nil
 	grants  map[int64]*grantState
 	cancels sync.Map // by the ID of each open acquire
 }
@@ -278,6 +279,9 @@ func (s *Server) locker(name string) (locks.Locker, error) {
 	if l, ok := s.locks[name]; ok {
 		return l, nil
 	}
+	if s.sharer != nil {
+		return s.sharer.Named(name), nil
+	}
 	clients, tokens := s.clients, (*redis.Client)(nil)
 	if s.opts.Token == locks.TokenExternal {
 		last := len(clients) - 1
@@ -290,6 +294,7 @@ func (s *Server) locker(name string) (locks.Locker, error) {
 	})
 	if err == nil {
 		s.locks[name] = l
+		s.sharer, _ = l.(locks.Sharer)
 	}
 	return l, err
 }

@@ -20,6 +20,13 @@ func newBreakerLocker(c Config) *breakerLocker {
 	return &breakerLocker{redsyncLocker{name: c.Name, nodes: len(c.Clients)}, c.RandomValues, recipe.NewWorker(c.TTL, tryTimeout(c), c.Clients)}
 }
 
+// Named shares the breakers, as the locks of one process do.
+func (l *breakerLocker) Named(name string) Locker {
+	other := *l
+	other.name = name
+	return &other
+}
+
 func (l *breakerLocker) Acquire(ctx context.Context) (*Grant, error) {
 	value, luck, err := l.draw()
 	if err != nil {

@@ -62,6 +62,11 @@ type Locker interface {
 	Acquire(ctx context.Context) (*Grant, error)
 }
 
+// Sharer is a Locker with state that the other locks of its process must share.
+type Sharer interface {
+	Named(name string) Locker
+}
+
 // Config holds everything that a lock system needs.
 type Config struct {
 	Clients   []*redis.Client      // one for each node; only one with Sentinels; none if the service is not Redis

@@ -36,7 +36,7 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 		err = explain(ctx, batch)
 	}
 	if err == nil {
-		c.measureYear(ctx, batch, meter)
+		err = c.measureYear(ctx, batch, meter)
 	}
 	err = withInterrupt(ctx, err)
 	done, unsaved := c.finish(batch.Dir, err)

@@ -35,8 +35,9 @@ type Options struct {
 	DownAfter   time.Duration
 	Accept      string // a file, or ""
 
-	// Assume and Budget are for the year. If HasRest is set, Rest gives its rate of jobs, unless Assume has one.
+	// Assume, Keys and Budget are for the year. If HasRest is set, Rest gives its rate of jobs, unless Assume has one.
 	Assume  []string
+	Keys    int // 0 for one
 	Budget  string
 	HasRest bool
 	// Bubble runs a function in virtual time. Without it, a call has no year.
@@ -70,6 +71,7 @@ const (
 	defaultTTL = time.Second
 	minTTL     = 500 * time.Millisecond // the proof of a fault must fit into a lease
 	maxTTL     = time.Minute
+	maxKeys    = 1_000_000_000
 	maxWork    = 10 * maxTTL
 	maxFor     = 7 * 24 * time.Hour
 	// noFaults is the value of --faults for a call without any.
@@ -79,13 +81,15 @@ const (
 // settings checks the numbers. It leaves For at 0 if the user gave none.
 func (o Options) settings() (s tally.Settings, err error) {
 	s = tally.Settings{Workers: o.Workers, Workload: o.Workload, TTL: cmp.Or(o.TTL, defaultTTL), For: o.For, Every: o.Every, Seed: o.Seed}
-	s.Rest = o.Rest
+	s.Rest, s.Keys = o.Rest, o.Keys
 	s.Retry = retryFor(o.Rest)
 	switch {
 	case s.TTL < minTTL || s.TTL > maxTTL || s.TTL%time.Millisecond != 0:
 		return s, input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTTL)
 	case s.Workers < 2 || s.Workers > scenario.MaxHosts:
 		return s, input.BadValue("workers", "%d: expected 2 to %d", s.Workers, scenario.MaxHosts)
+	case o.Keys < 0 || o.Keys > maxKeys:
+		return s, input.BadValue("keys", "%d: expected 1 to %d", o.Keys, maxKeys)
 	case s.For != 0 && (s.For < time.Second || s.For > maxFor):
 		return s, input.BadValue("for", "%s: expected 1s to %s", s.For, maxFor)
 	case s.Every < 0 || s.Every > maxFor:

@@ -2,17 +2,15 @@ package hammer
 
 import (
 	"encoding/json"
-	"math"
 	"reflect"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"lockchaos/internal/cluster/sim/vtime"
-	"lockchaos/internal/commands/hammer/plan"
-	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/commands/odds"
 	"lockchaos/internal/engine/results"
@@ -42,13 +40,19 @@ func yearAlone(t *testing.T, o Options) *year.Year {
 		t.Fatal(err)
 	}
 	for _, l := range c.locks {
-		col := c.yearOf(t.Context(), l, l.Text)
-		if col.Unmeasured != "" {
-			t.Fatalf("%s: %s", col.Name, col.Unmeasured)
+		col := year.Column{Name: c.nameOf(l), Machines: l.Machines}
+		lab, err := c.labOf(l.Text)
+		if err == nil {
+			err = lab.Measure(&col, c.year.Assumed, true, func(n int, do func(int) error) error { return eachNumber(t.Context(), runtime.GOMAXPROCS(0), n, do) })
+		}
+		if err != nil {
+			t.Fatalf("%s: %v", col.Name, err)
 		}
 		c.year.Columns = append(c.year.Columns, col)
 	}
-	c.year.Decide()
+	if err := c.year.Decide(); err != nil {
+		t.Fatal(err)
+	}
 	return &c.year.Year
 }
 
@@ -60,19 +64,21 @@ func inTerminal(t *testing.T, c *Call) string {
 func TestEachLockCanBeTheAnswer(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	o := withYear(t, options(0, "pause,crash", "single", "sentinel", "redlock"), only("deaths=2/year", "hangs=2/year")...)
+	o := withYear(t, options(0, "pause,restart", "single", "sentinel", "redlock"), only("deaths=2/year", "hangs=2/year")...)
 	o.Guards = []string{"none", "version"}
 	c, _ := simulated(t, o, nil)
 	y := c.result.Year
 	for budget, says := range map[time.Duration][]string{
-		y.Budget:         {"Take one Redis: its minutes of outage, 31 a year, fit a budget of 53 (99.99 %).", "If a dead server takes over 26 min to replace, take Sentinel."},
-		10 * time.Minute: {"Take Sentinel:", "If a dead server takes under 4.5 min to replace, take one Redis."},
+		y.Budget:         {"Take one Redis: its minutes of outage, 31 a year, fit a budget of 53 (99.99 %).", "For 99.995 %, take Sentinel.", "takes about 26 min or more to replace, take Sentinel."},
+		10 * time.Minute: {"Take Sentinel:", "SENTINEL RESET"},
 		time.Minute:      {"Take Redlock (5) with our recipe:", "docs/redsync.md"},
 		time.Millisecond: {"No measured lock keeps", "(99.999999997 %)"},
 		0:                {"within a budget of 0 (100 %) a year. The nearest is Redlock (5) with our recipe"},
 	} {
 		y.Budget = budget
-		y.Decide()
+		if err := y.Decide(); err != nil {
+			t.Fatal(err)
+		}
 		for _, words := range says {
 			if text := inTerminal(t, c); !strings.Contains(text, words) || c.Describe().ExitCode != results.ExitExpected {
 				t.Errorf("a budget of %s: the answer lacks %q, or fails:\n%s", budget, words, text)
@@ -108,42 +114,15 @@ func TestTheHeadingNamesADownAfterThatTheYearLacks(t *testing.T) {
 	}
 }
 
-func TestATieForTheFewestTwoHoldersNamesEachLock(t *testing.T) {
-	const plain, recipe = "Redlock (5)", "Redlock (5) with our recipe"
-	for says, safest := range map[string][]string{
-		"work, Redlock (5) has clearly":                 {plain, recipe},
-		"work, Redlock (5) with our recipe has clearly": {recipe},
-		"work, Sentinel and Redlock (5) have clearly":   {"Sentinel", plain},
-	} {
-		c := saved(t)
-		c.result.Year.Safest = safest
-		if text := inTerminal(t, c); !strings.Contains(text, says) {
-			t.Errorf("expected %q: %s", says, text)
-		}
-	}
-}
-
+// With one core, go-redis gives up a dead server within half a minute.
 func TestTheYearHasTheUsersTimeoutsOrStockOnes(t *testing.T) {
-	testtier.In(t, testtier.Main)
 	t.Parallel()
-	for downAfter, says := range map[time.Duration][]string{
-		0:               {"lease 8 s, down-after 30 s", "a server dies back in", "replicas lag not at 1 s"},
-		5 * time.Second: {"lease 6 s, down-after 5 s", "a server dies back in", "replicas lag broke at 10 s"},
-	} {
-		o := withYear(t, options(0, "crash,lagging-crash", "sentinel"), only("deaths=1/year")...)
-		o.Guards, o.DownAfter = []string{"version"}, downAfter
-		if downAfter > 0 {
-			o.TTL = downAfter + time.Second
-		}
-		c, _ := simulated(t, o, nil)
-		for _, words := range says {
-			if text := inTerminal(t, c); !strings.Contains(text, words) {
-				t.Errorf("the answer lacks %q:\n%s", words, text)
-			}
-		}
-		y := c.result.Year
-		if got := 60 * y.Columns[0].Without.Mean; got < y.DownAfter.Seconds()-1 || got > y.DownAfter.Seconds()+4 {
-			t.Errorf("a dead master costs %.1f s with a down-after of %s", got, y.DownAfter)
+	for given, want := range map[time.Duration]struct{ ttl, downAfter time.Duration }{0: {8 * time.Second, 30 * time.Second}, 5 * time.Second: {5 * time.Second, 5 * time.Second}} {
+		o := withYear(t, options(0, "", "sentinel"), only("deaths=1/year", "cores=1")...)
+		o.TTL, o.DownAfter = given, given
+		y := yearAlone(t, o)
+		if got := time.Duration(y.Columns[0].Without.Mean * float64(time.Minute)); y.TTL != want.ttl || got < want.downAfter || got > want.downAfter+35*time.Second {
+			t.Errorf("lease %s, and a dead master costs %s, expected %+v", y.TTL, got, want)
 		}
 	}
 }
@@ -159,36 +138,6 @@ func TestOnlyStagedFaultsOfServersHaveAYear(t *testing.T) {
 		if _, err := Plan(o); err == nil || !strings.Contains(err.Error(), "only a test with staged faults of servers has a year") {
 			t.Errorf("--faults %s with a budget: %v", faults, err)
 		}
-	}
-}
-
-func TestALockOnRealServersTakesItsCells(t *testing.T) {
-	o := withYear(t, options(0, "", "etcd"))
-	o.World, o.Command = "local", "chaos hammer --locks etcd"
-	columnWith := func(tries ...tally.Tries) year.Column {
-		c, err := Plan(o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.result.Rows[0].Tries = tries
-		c.year.Columns = []year.Column{c.yearOf(t.Context(), c.locks[0], "etcd")}
-		c.year.Decide()
-		return c.year.Columns[0]
-	}
-	if col := columnWith(); col.Command != "chaos hammer --locks etcd --ttl 8s" || col.Unmeasured == "" {
-		t.Errorf("short timeouts give %+v", col)
-	}
-	o.TTL = 8 * time.Second
-	if col := columnWith(); !strings.Contains(col.Unmeasured, "no outage for a dead server") {
-		t.Errorf("a lock without tries gives %+v", col)
-	}
-	try := func(k *plan.Kind, work tally.Outcome, longest time.Duration) tally.Tries {
-		return tally.Tries{Try: tally.Try{Kind: k.Name, Work: work}, N: 1, Longest: longest}
-	}
-	o.Assume = only("deaths=2/year,15m", "hangs=3/year,1m", "upgrades=6/year,2s")
-	col := columnWith(try(plan.Crash, tally.Back, 3*time.Second), try(plan.ServerPause, tally.Down, 20*time.Second))
-	if want := (2*3 + 3*60 + 6*2) / 60.0; math.Abs(col.Without.Mean-col.Overlap-want) > 1e-9 || col.TwoHolders != nil {
-		t.Errorf("%+v, expected %g minutes, and two holders not measured", col, want)
 	}
 }
 
@@ -220,12 +169,12 @@ func restartsByOdds(t *testing.T, in odds.Input) (inAYear float64) {
 func TestAnInconclusiveTestGivesNoAdvice(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	o := withYear(t, options(0, "crash", "redlock"), only("deaths=1/year")...)
+	o := withYear(t, options(0, "restart", "redlock"), only("deaths=1/year")...)
 	o.Work, o.Guards = "2s", []string{"none"}
 	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitInconclusive, "with our recipe", "so it gives no advice")
+	expect(t, c, results.ExitInconclusive, "with the settings below", "so it gives no advice")
 	for _, format := range []string{"json", "terminal", "markdown", "html"} {
-		if advice := regexp.MustCompile(`"take"|"nearest"|"safest"|Take |take this`).FindString(written(t, c, format, "")); advice != "" {
+		if advice := regexp.MustCompile(`"take"|"nearest|Take |take this`).FindString(written(t, c, format, "")); advice != "" {
 			t.Errorf("the %s has %s", format, advice)
 		}
 	}

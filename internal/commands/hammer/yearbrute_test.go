@@ -171,7 +171,7 @@ func (s bruteSetting) check(t *testing.T) (fewestBroken float64) {
 				if err != nil {
 					return err
 				}
-				h, err := p.simulate(sc, int64(1000+i))
+				h, err := p.simulate(sc, int64(1000+i), nil)
 				without[i], broke[i] = s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split])
 				return err
 			})

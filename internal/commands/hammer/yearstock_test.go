@@ -163,7 +163,7 @@ func onStockServers(t *testing.T, lock string, a year.Assumption) time.Duration 
 			}
 			all[i][0].Save(ctx)
 			all[i].during(t, (*redistest.Stock).Killed, a.Length)
-			time.Sleep(year.Between)
+			time.Sleep(15 * time.Second)
 		}
 	}
 	time.Sleep(20 * time.Second)
@@ -185,12 +185,15 @@ func TestTheYearOnStockServers(t *testing.T) {
 	for i, col := range y.Columns {
 		for _, cost := range col.Costs {
 			want := cost.Without
-			if names[i] == "sentinel" { // only the master's machine costs anything
+			if y.AssumptionOf(cost.Fault).Rate == 0 {
+				continue
+			}
+			if names[i] == "sentinel" || cost.Fault == year.Upgrade.Name { // only the master's machine costs anything, and an upgrade has all
 				want *= float64(cost.Times)
 			}
 			wg.Go(func() {
 				t.Run(names[i]+", "+cost.Fault, func(t *testing.T) {
-					got := onStockServers(t, names[i], y.AssumptionOf(cost)).Seconds()
+					got := onStockServers(t, names[i], y.AssumptionOf(cost.Fault)).Seconds()
 					t.Logf("%.1f s of outage, in the year %.1f s", got, want)
 					if math.Abs(got-want) > stockTTL.Seconds()+want/5 {
 						t.Fail()

@@ -81,6 +81,8 @@ type Run struct {
 	Logs string
 	// Keep, if set, receives the history as it is written.
 	Keep *history.History
+	// Pilot, if set, replaces the rounds of the scenario.
+	Pilot Pilot
 
 	thin bool // see cluster.Spec
 	told
@@ -335,7 +337,11 @@ func (l *activeRun) work(ctx context.Context) error {
 			defer wg.Done()
 			s.pace(0)
 			for again := true; again; again = l.restarted(ctx, s) {
-				if err := w.Run(ctx, s, settings, l.inTempo(ctx, began, l.anotherRound(began))); err != nil {
+				more := l.inTempo(ctx, began, l.anotherRound(began))
+				if l.Pilot != nil {
+					more = s.follow(ctx, began, l.Pilot(i))
+				}
+				if err := w.Run(ctx, s, settings, more); err != nil {
 					s.fail(err)
 				}
 			}

@@ -44,7 +44,9 @@ type session struct {
 	wait    time.Duration // how long each acquire waits
 	reenter bool          // the host enters each grant a second time
 
-	grant atomic.Int64 // the last grant of the host
+	grant     atomic.Int64  // the last grant of the host
+	keyNumber atomic.Int64  // see Next
+	waited    time.Duration // see Turn
 
 	renewals *renewals                 // nil unless the session counts the lease
 	leaseEnd atomic.Pointer[time.Time] // nil if the lock tells of a loss
@@ -70,7 +72,7 @@ func (s *session) step(ctx context.Context, call history.Event, act func(ret *hi
 	if call.Do == history.Acquire || call.Do == history.Check || call.Do == history.Extend {
 		s.pace(dog) // other hosts may wake at the same instant
 	}
-	call.Kind, call.Host, call.Lock, call.Op = history.Call, s.name, s.lock, s.rec.NextOp()
+	call.Kind, call.Host, call.Lock, call.Op = history.Call, s.name, s.numbered(s.lock), s.rec.NextOp()
 	s.rec.Put(&call)
 	ret := call
 	ret.Kind, ret.Value = history.Return, 0
@@ -89,6 +91,9 @@ func (s *session) step(ctx context.Context, call history.Event, act func(ret *hi
 	if !recorded {
 		s.drain()
 		record()
+	}
+	if call.Do == history.Acquire || call.Do == history.Release {
+		s.waited += ret.T - call.T
 	}
 	s.progress(call.Do != history.Acquire || ret.Result == history.OK)
 	if s.used != nil && (ret.Do == history.Read || ret.Do == history.Write) {
@@ -147,7 +152,7 @@ func (s *session) request(ctx context.Context, ret *history.Event, record func()
 		ret.Validity = max(0, ret.Validity-time.Since(came)) // in the history, the validity starts at this event
 		record()
 	}
-	r := host.RequestFor(*ret, s.key)
+	r := host.RequestFor(*ret, s.numbered(s.key))
 	r.Thread, r.OnReply = s.thread, heard
 	_, err := s.host.Do(ctx, r)
 	return err
@@ -238,7 +243,7 @@ func event(do history.Do, g *workload.Grant) history.Event {
 // heard records an event that the host sent by itself.
 func (s *session) heard(e host.Event) {
 	if e.Event == host.EventLost {
-		s.rec.Add(history.Event{Kind: history.Lost, Host: s.name, Lock: s.lock, Grant: e.Grant, Text: e.Text})
+		s.rec.Add(history.Event{Kind: history.Lost, Host: s.name, Lock: s.numbered(s.lock), Grant: e.Grant, Text: e.Text})
 	}
 }
 

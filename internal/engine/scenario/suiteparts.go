@@ -113,6 +113,8 @@ type HammerCall struct {
 	DownAfter *locks.Duration `yaml:"down_after"`
 	// The [assumptions of the year](choose.md#change-the-assumptions), such as {deaths: "1/year,1h", jobs: 5/s}.
 	Assume map[string]any `yaml:"assume"`
+	// How many equally busy locks the jobs of the year spread over. Default: 1.
+	Keys *int `yaml:"keys"`
 	// The share of a year in which the work must go on, or the time in which it may stop. Default: 99.99%.
 	Budget string `yaml:"budget"`
 	// A file with the findings to tolerate, such as foreign-release, one on each line. The path is relative to the

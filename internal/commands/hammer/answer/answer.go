@@ -121,7 +121,7 @@ func (t table) decision() (d decision) {
 	default:
 		d.onLock = joined(t.onLockAlone(), t.onGuards())
 		d.warnings = decided(t.onWrongGuards(), t.onNoFailover())
-		d.onYear = joined(t.choice(), t.forUnguardedWork())
+		d.onYear = t.choice()
 	}
 	if len(d.blocks()) == 0 {
 		d.warnings = decided("This test supports no conclusion.")

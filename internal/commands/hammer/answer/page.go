@@ -180,19 +180,17 @@ func (t table) yearChart() []document.Block {
 			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), percent(col.Without.Mean), minutes, verdict)
 	}
 	caption := "The fewest machines within the budget win. " + yearSettings(y) + " We assume how often machines fail"
-	if a := y.AssumptionOf(year.Cost{Fault: year.Death.Name}); a.Rate > 0 {
+	if a := y.AssumptionOf(year.Death.Name); a.Rate > 0 {
 		caption += ", such as " + withLength(a) + " a year"
 	}
 	caption += "."
-	if slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.IsRecipe }) {
-		caption += " Our recipe gives redsync circuit breakers."
-	}
+	caption = joined(append([]string{caption}, cures(y)...)...)
 	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
 }
 
 func (t table) yearVerdict(col year.Column) (tone document.Tone, minutes, verdict string) {
 	y := t.r.Year
-	minutes = amount(col.Without) + " min"
+	minutes = minutesOf(col) + " min"
 	switch {
 	case col.Unmeasured != "":
 		return unclear, "", notMeasured

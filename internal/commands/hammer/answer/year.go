@@ -15,7 +15,7 @@ import (
 	"lockchaos/internal/text/plural"
 )
 
-// This file says what a year costs, and which lock to take.
+// This file says what a year costs.
 
 const notMeasured = "not measured"
 
@@ -36,21 +36,40 @@ func rough(x float64) string {
 	return text
 }
 
+// below rounds a bound up to 1, 2 or 5 of a unit.
+func below(x float64) string {
+	unit := math.Pow(10, math.Floor(math.Log10(x)))
+	for _, step := range []float64{1, 2, 5} {
+		if x <= step*unit {
+			return "below " + rough(step*unit)
+		}
+	}
+	return "below " + rough(10*unit)
+}
+
 // exactly gives a bound for what never happened.
 func exactly(e year.Estimate) string {
 	if e.Mean == 0 && e.High > 0 {
-		return "below " + rough(e.High)
+		return below(e.High)
 	}
 	return rough(e.Mean)
 }
 
-// amount is for a sum of a year. A tiny one is mostly chance, so it gets a bound, too.
+// amount is for a sum of a year. One that is tiny or rests on few tries would change with the seed, so it gets a bound, too.
 func amount(e year.Estimate) string {
-	const tiny = 0.01
-	if e.Mean < tiny && e.Mean+e.High > 0 {
-		return exactly(year.Estimate{High: max(tiny, e.High)})
+	const tiny, wide = 0.01, 3
+	if e.Mean+e.High > 0 && (e.Mean < tiny || e.High > wide*e.Mean) {
+		return below(max(tiny, e.High))
 	}
 	return exactly(e)
+}
+
+// minutesOf gives both ends of a range.
+func minutesOf(col year.Column) string {
+	if least := rough(col.Without.Low); col.Without.Low > 0 && least != rough(col.Without.Mean) {
+		return least + " to " + rough(col.Without.Mean)
+	}
+	return amount(col.Without)
 }
 
 func withInterval(e *year.Estimate) string {
@@ -63,18 +82,18 @@ func withInterval(e *year.Estimate) string {
 	return fmt.Sprintf("%s (%s to %s)", rough(e.Mean), rough(e.Low), rough(e.High))
 }
 
-// yearGrid has a column for each lock, and a row for each label.
-func yearGrid(y *year.Year, corner string, labels []string, cellOf func(row int, col year.Column) document.Cell) document.Table {
+// yearGrid has a row for each label.
+func yearGrid(columns []year.Column, corner string, labels []string, cellOf func(row int, col year.Column) document.Cell) document.Table {
 	g := document.Table{Corner: corner, Groups: make([][]document.Row, 1)}
-	for i, col := range y.Columns {
-		if col.IsRecipe && i > 0 {
-			col.Name = strings.TrimPrefix(col.Name, y.Columns[i-1].Name+" ")
-		}
+	for _, col := range columns {
 		g.Columns = append(g.Columns, document.Column{Name: col.Name})
 	}
 	for i, label := range labels {
-		row := document.Row{Indent: 1, Label: label}
-		for _, col := range y.Columns {
+		row := document.Row{Indent: 1, Label: strings.TrimSpace(label)}
+		if row.Label != label {
+			row.Indent++
+		}
+		for _, col := range columns {
 			c := document.Cell{Text: notMeasured, Tone: unclear}
 			if col.Unmeasured == "" {
 				c = cellOf(i, col)
@@ -98,78 +117,124 @@ func (t table) lostAs() string {
 	return "of outage"
 }
 
+func isCured(col year.Column) bool { return col.Cured() != nil }
+
+// withCure returns the column of a lock with other settings, or else its own.
+func withCure(y *year.Year, col year.Column) year.Column {
+	next := 1 + slices.IndexFunc(y.Columns, func(c year.Column) bool { return c.Name == col.Name })
+	if next < len(y.Columns) && isCured(y.Columns[next]) {
+		return y.Columns[next]
+	}
+	return col
+}
+
 // yearTable is the second part of the answer.
 func (t table) yearTable() []document.Block {
 	y := t.r.Year
 	if !hasCosts(y) {
 		return nil
 	}
-	labels := []string{"machines", "minutes " + t.lostAs(), "faults with two holders"}
-	if t.r.CountsStandstills() {
-		labels = slices.Insert(labels, 2, "minutes of slow work")
-	}
-	return one(yearGrid(y, "What does a year cost?", labels, func(row int, col year.Column) document.Cell {
-		switch {
-		case row == 0:
-			return document.Cell{Text: strconv.Itoa(col.Machines)}
-		case row == 1 && !y.Fits(col):
-			return document.Cell{Text: amount(col.Without), Detail: "over budget", Tone: costly}
-		case row == 1:
-			return document.Cell{Text: amount(col.Without)}
-		case row < len(labels)-1:
-			return document.Cell{Text: amount(col.Slow)}
-		case col.TwoHolders == nil:
-			return document.Cell{Text: notMeasured, Tone: unclear}
+	var labels []string
+	var cells []func(year.Column) document.Cell
+	add := func(isShown bool, label string, cell func(year.Column) document.Cell) {
+		if isShown {
+			labels, cells = append(labels, label), append(cells, cell)
 		}
-		return document.Cell{Text: amount(*col.TwoHolders)}
-	}))
+	}
+	minutes := func(col year.Column) document.Cell {
+		if !y.Fits(col) {
+			return document.Cell{Text: minutesOf(col), Detail: "over budget", Tone: costly}
+		}
+		return document.Cell{Text: minutesOf(col)}
+	}
+	holders := func(text func(year.Column) string) func(year.Column) document.Cell {
+		return func(col year.Column) document.Cell {
+			if col.TwoHolders == nil {
+				return document.Cell{Text: notMeasured, Tone: unclear}
+			}
+			return document.Cell{Text: text(col)}
+		}
+	}
+	add(true, "machines", func(col year.Column) document.Cell { return document.Cell{Text: strconv.Itoa(col.Machines)} })
+	add(true, "minutes "+t.lostAs(), minutes)
+	add(slices.ContainsFunc(y.Columns, isCured), " with the settings below", func(col year.Column) document.Cell { return minutes(withCure(y, col)) })
+	add(t.r.CountsStandstills(), "minutes of slow work", func(col year.Column) document.Cell { return document.Cell{Text: amount(col.Slow)} })
+	add(true, "faults with two holders", holders(func(col year.Column) string { return amount(*col.TwoHolders) }))
+	add(y.AssumptionOf(year.Pause.Name).Rate > 0, " of them, pauses", holders(func(col year.Column) string { return rough(col.Paused) }))
+	plain := slices.DeleteFunc(slices.Clone(y.Columns), isCured)
+	return one(yearGrid(plain, "What does a year cost?", labels, func(row int, col year.Column) document.Cell { return cells[row](col) }))
 }
 
 // yearTerms says what the table rests on, and what it leaves out.
 func (t table) yearTerms() (all []document.Block) {
 	y := t.r.Year
 	if hasCosts(y) {
-		all = document.Paragraphs(document.Aside, joined(yearSettings(y), assumed(y), "Not counted: outages of a zone, and pauses of workers. For pauses:"))
-		all = append(all, document.Code{Text: y.Odds})
+		all = slices.Concat(aside(joined(yearSettings(y), assumed(y))), document.Paragraphs(document.Usual, cures(y)...))
 	}
 	for _, col := range cmp.Or(y, &year.Year{}).Columns {
 		if col.Unmeasured != "" {
 			all = append(all, document.Paragraph{Text: col.Name + " has no year: " + col.Unmeasured + ".", Style: document.Aside})
 		}
-		isLast := func(other year.Column) bool { return other.Command == col.Command && other.Name > col.Name }
-		if col.Command != "" && !slices.ContainsFunc(y.Columns, isLast) {
-			all = append(all, document.Code{Label: "for a year", Text: col.Command})
+	}
+	return all
+}
+
+// cures has the settings of each client, with their price.
+func cures(y *year.Year) (all []string) {
+	for i, col := range y.Columns {
+		if c := col.Cured(); c != nil && i > 0 {
+			words := fmt.Sprintf("For %s, give %s %s.", y.Columns[i-1].Name, c.Client, c.Settings)
+			if c.Price != "" {
+				words += " The price: " + c.Price + "."
+			}
+			all = append(all, words)
 		}
 	}
 	return all
 }
 
+// yearSettings names the clients, the load and the timeouts.
 func yearSettings(y *year.Year) string {
-	var simulated, real []string
+	var clients, real []string
+	simulated := 0
 	for _, col := range y.Columns {
 		switch {
-		case col.Unmeasured != "":
+		case col.Unmeasured != "" || isCured(col):
+			continue
 		case col.IsReal:
 			real = append(real, col.Name)
 		default:
-			simulated = append(simulated, col.Name)
+			simulated++
+		}
+		if col.Client != "" && !slices.Contains(clients, col.Client) {
+			clients = append(clients, col.Client)
 		}
 	}
-	times := "lease " + duration.Exact(y.TTL)
-	if y.DownAfter > 0 {
-		times += ", down-after " + duration.Exact(y.DownAfter)
-	}
-	if simulated == nil {
-		return "Measured on real servers, " + times + "."
-	}
-	jobs := rough(y.Jobs) + " jobs a second"
+	terms := []string{rough(y.Jobs) + " jobs a second"}
 	if y.Jobs < 0.5 {
-		jobs = rough(60*y.Jobs) + " jobs a minute"
+		terms[0] = rough(60*y.Jobs) + " jobs a minute"
 	}
-	if real != nil {
-		times += "; " + plural.List(real, "and") + " on real servers"
+	if y.Workers > 0 {
+		terms = []string{plural.Count(y.Workers, "worker"), terms[0] + " on " + plural.Count(y.Keys, "key")}
 	}
-	return "Simulated: " + jobs + ", " + times + "."
+	if y.Cores > 0 && simulated > 0 {
+		terms[0] += " of " + plural.Count(y.Cores, "core")
+	}
+	terms = append(terms, "lease "+duration.Exact(y.TTL))
+	if y.DownAfter > 0 {
+		terms = append(terms, "failover after "+duration.Exact(y.DownAfter))
+	}
+	where := "Simulated"
+	switch {
+	case simulated == 0:
+		where = "Measured on real servers"
+	case real != nil:
+		terms[len(terms)-1] += "; " + plural.List(real, "and") + " on real servers"
+	}
+	if clients != nil {
+		where += " with " + plural.List(clients, "and")
+	}
+	return where + ": " + strings.Join(terms, ", ") + "."
 }
 
 func withLength(a year.Assumption) string {
@@ -183,101 +248,16 @@ func withLength(a year.Assumption) string {
 func assumed(y *year.Year) string {
 	var all []string
 	for _, a := range y.Assumed {
-		if a.Rate > 0 {
+		if a.Rate > 0 && a.Kind() != year.Zone && a.Kind() != year.Pause {
 			all = append(all, withLength(a))
 		}
 	}
-	text := "Assumed for each machine and year (--assume): " + cmp.Or(strings.Join(all, ", "), "no fault") + "."
-	if y.Cores > 0 {
-		text += " A worker has " + plural.Count(y.Cores, "core") + "."
+	text := "Assumed in a year (--assume): each machine has " + cmp.Or(strings.Join(all, ", "), "no fault")
+	if a := y.AssumptionOf(year.Zone.Name); a.Rate > 0 {
+		text += "; each of three zones has " + withLength(a)
 	}
-	return text
-}
-
-func budgetOf(y *year.Year) string {
-	percent := 100 * y.Budget.Seconds() / year.Length.Seconds()
-	scale := 1e5
-	for percent > 0 && percent*scale < 1 { // a tiny budget must not read 100 %
-		scale *= 10
+	if a := y.AssumptionOf(year.Pause.Name); a.Rate > 0 {
+		return text + "; each worker has " + withLength(a) + "."
 	}
-	return fmt.Sprintf("%s (%s %%)", rough(y.Budget.Minutes()), strconv.FormatFloat(math.Round((100-percent)*scale)/scale, 'f', -1, 64))
-}
-
-// choice names the lock to take, its price, and the nearest assumption that changes that.
-func (t table) choice() string {
-	y := t.r.Year
-	if y == nil || len(y.Candidates()) == 0 {
-		return ""
-	}
-	guard, among := "", ""
-	if t.advised() == nil { // the rule holds only behind a guard
-		guard = "A paused holder defeats each lock, so guard the data: see docs/fencing.md."
-	}
-	if len(y.Candidates()) < len(y.Columns) {
-		among = " That leaves out " + plural.List(leftOut(y), "and") + "."
-	}
-	if y.Take == "" {
-		best := slices.MinFunc(y.Candidates(), func(a, b year.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
-		return joined(guard, fmt.Sprintf("No measured lock keeps its minutes %s within a budget of %s a year. The nearest is %s, with %s.%s",
-			t.lostAs(), budgetOf(y), best.Name, amount(best.Without), among), nearest(y))
-	}
-	return joined(guard, fmt.Sprintf("Take %s: its minutes %s, %s a year, fit a budget of %s.%s",
-		y.Take, t.lostAs(), amount(y.Find(y.Take).Without), budgetOf(y), among), recipeAdvice(y), nearest(y))
-}
-
-func leftOut(y *year.Year) (names []string) {
-	for _, col := range y.Columns {
-		if col.Unmeasured != "" || col.IsSuspect {
-			names = append(names, col.Name)
-		}
-	}
-	return names
-}
-
-func recipeAdvice(y *year.Year) string {
-	if !y.Find(y.Take).IsRecipe {
-		return ""
-	}
-	return "docs/redsync.md has the recipe."
-}
-
-// span rounds a time for a sentence, as in "4.5 min" or "25 min".
-func span(d time.Duration) string {
-	if d > 2*time.Minute && d < 10*time.Minute {
-		return rough(d.Minutes()) + " min"
-	}
-	return duration.Long(d)
-}
-
-func nearest(y *year.Year) string {
-	c := y.Nearest
-	if c == nil {
-		return "No single assumption changes that."
-	}
-	than, then := "under ", "no measured lock fits"
-	if c.IsMore {
-		than = "over "
-	}
-	if c.Take != "" {
-		then = "take " + c.Take
-	}
-	if c.IsLength {
-		return "If " + fmt.Sprintf(c.Kind().Lasts, than+span(c.Length)) + ", " + then + "."
-	}
-	return "If each machine has " + than + c.Kind().Count(rough(c.Rate)) + " a year, " + then + "."
-}
-
-// forUnguardedWork compares the faults with two holders. They do not decide, because a pause breaks each lock.
-func (t table) forUnguardedWork() string {
-	y := t.r.Year
-	if y == nil || y.Safest == nil {
-		return ""
-	}
-	names := slices.Clone(y.Safest)
-	for i, col := range y.Columns {
-		if col.IsRecipe && i > 0 && slices.Contains(names, y.Columns[i-1].Name) { // that name stands for both
-			names = slices.DeleteFunc(names, func(name string) bool { return name == col.Name })
-		}
-	}
-	return "For unguarded work, " + plural.List(names, "and") + plural.Word(len(names), " has", " have") + " clearly the fewest two holders."
+	return text + "; no worker pauses."
 }

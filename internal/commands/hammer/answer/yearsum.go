@@ -3,7 +3,6 @@ package answer
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/report/document"
@@ -22,23 +21,26 @@ func (t table) yearSum() []document.Block {
 	var faults []year.Assumption
 	var labels, sources []string
 	for _, a := range y.Assumed {
-		source := a.Kind().Source
+		source := "our guess"
 		if a.IsUsers {
 			source = "yours"
 		}
-		sources = append(sources, fmt.Sprintf("A machine %s: %s=%s/year,%s (%s).", a.Kind().Did, a.Fault, rough(a.Rate), duration.Flag(a.Length), source))
-		if a.Rate > 0 {
+		if a.Kind() == year.Pause && a.Rate == 0 {
+			continue
+		}
+		sources = append(sources, fmt.Sprintf("A %s %s: %s=%s/year,%s (%s).", a.Kind().Of(), a.Kind().Did, a.Fault, rough(a.Rate), duration.Flag(a.Length), source))
+		if a.Rate > 0 && a.Kind() != year.Pause {
 			faults = append(faults, a)
 			labels = append(labels, withLength(a))
 		}
 	}
 	each := func(corner string, text func(year.Cost) string) document.Block {
-		return yearGrid(y, corner, labels, func(row int, col year.Column) document.Cell {
-			i := slices.IndexFunc(col.Costs, func(c year.Cost) bool { return c.Fault == faults[row].Fault })
-			if i < 0 {
+		return yearGrid(y.Columns, corner, labels, func(row int, col year.Column) document.Cell {
+			cost := col.Cost(faults[row].Fault)
+			if cost == nil {
 				return document.Cell{Text: notMeasured, Tone: unclear}
 			}
-			return document.Cell{Text: fmt.Sprint(col.Costs[i].Times, " × ", text(col.Costs[i]))}
+			return document.Cell{Text: fmt.Sprint(cost.Times, " × ", text(*cost))}
 		})
 	}
 	lost := one(each("Seconds "+t.lostAs(), func(c year.Cost) string { return secondsSeen(c.Without) }))
@@ -48,13 +50,13 @@ func (t table) yearSum() []document.Block {
 		meaning = "Without work: workers ask for the lock, and for 0.7 s or more nobody works. Slow: each job takes at least three times as long."
 	}
 	return slices.Concat(
-		document.Paragraphs(document.Usual, "Each cell has the number of machines that can fail, and the mean cost of one such fault. Multiply both by the rate in its row. An upgrade includes all machines."),
+		document.Paragraphs(document.Usual, "Each cell has the number of machines or zones that can fail, and the mean cost of one such fault. Multiply both by the rate in its row."),
 		lost,
 		one(each("Chance of two holders", func(c year.Cost) string { return chance(c.TwoHolders) })),
 		document.Paragraphs(document.Usual, onOverlaps(y)),
 		one(document.List{Title: "Faults with two holders in a year, with their 95 % intervals:", Items: document.Items(intervals(y)...)}),
 		one(document.List{Title: "The assumptions, as for --assume:", Items: document.Items(sources...)}),
-		document.Paragraphs(document.Aside, onZones(y), onCells(y), meaning+` "Below" marks what never happened.`),
+		document.Paragraphs(document.Aside, onCells(y), meaning+` "Below" marks what never happened.`),
 	)
 }
 
@@ -90,15 +92,6 @@ func intervals(y *year.Year) (all []string) {
 		all = append(all, col.Name+": "+withInterval(col.TwoHolders))
 	}
 	return all
-}
-
-func onZones(y *year.Year) string {
-	if y.Take == "" {
-		return ""
-	}
-	left := y.Budget - time.Duration(y.Find(y.Take).Without.Mean*float64(time.Minute))
-	return fmt.Sprintf("An outage of a zone or a network changes the choice if it stops %s for over %s a year, while your workers could go on. You then need a lock whose majority is in other zones.",
-		y.Take, span(left))
 }
 
 func onCells(y *year.Year) string {

@@ -84,6 +84,8 @@ type Settings struct {
 	For     time.Duration `json:"for"`
 	Every   time.Duration `json:"every,omitempty"`
 	Seed    int64         `json:"seed"`
+	// Keys is the number of locks in the year, if the user gave it. The table has one.
+	Keys int `json:"keys,omitempty"`
 	// Cores are the assumed cores of a worker, if the user gave them.
 	Cores int `json:"cores,omitempty"`
 	// Faults has the planned kinds. LaggingTTL is the lease in the rounds of lagging-crash.

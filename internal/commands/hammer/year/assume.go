@@ -27,51 +27,53 @@ type Fault struct {
 	Noun string
 	// Did says what a machine does. Lasts is the start of a sentence about its length, with a %s for that.
 	Did, Lasts string
-	// Source says where the default comes from.
-	Source string
 
 	nouns string // if Name is not the plural of Noun
 	usual Assumption
 	specs func(strike) []spec
 }
 
-const ourGuess = "our guess"
-
-// The faults.
+// The faults. Each usual rate and length is our guess.
 var (
 	Death = &Fault{
 		Name: "deaths", Noun: "death", Did: "dies until its repair", Lasts: "a dead server takes %s to replace",
-		Source: `the rate: J. Dean, "Designs, Lessons and Advice from Building Large Distributed Systems" (2009); the length: ` + ourGuess,
-		usual:  Assumption{Rate: 2, Length: 15 * time.Minute}, specs: strike.death,
+		usual: Assumption{Rate: 2, Length: 15 * time.Minute}, specs: strike.death,
 	}
 	Crash = &Fault{
-		Name: "crashes", Noun: "crash", Did: "crashes, and is back at once", Lasts: "a crashed server takes %s to start", Source: ourGuess,
+		Name: "crashes", Noun: "crash", Did: "crashes, and is back at once", Lasts: "a crashed server takes %s to start",
 		usual: Assumption{Rate: 2, Length: 100 * time.Millisecond}, specs: strike.crash,
 	}
 	Hang = &Fault{
-		Name: "hangs", Noun: "hang", Did: "hangs", Lasts: "a server hangs for %s", Source: ourGuess,
+		Name: "hangs", Noun: "hang", Did: "hangs", Lasts: "a server hangs for %s",
 		usual: Assumption{Rate: 2, Length: 20 * time.Second}, specs: strike.hang,
 	}
 	Cut = &Fault{
-		Name: "cuts", Noun: "cut", Did: "is cut off alone", Lasts: "a server is cut off for %s", Source: ourGuess,
+		Name: "cuts", Noun: "cut", Did: "is cut off alone", Lasts: "a server is cut off for %s",
 		usual: Assumption{Rate: 0.5, Length: time.Minute}, specs: strike.cut,
 	}
 	Split = &Fault{
-		Name: "splits", Noun: "split", Did: "is cut off with a worker", Lasts: "a server and a worker are cut off for %s", Source: ourGuess,
+		Name: "splits", Noun: "split", Did: "is cut off with a worker", Lasts: "a server and a worker are cut off for %s",
 		usual: Assumption{Rate: 0.5, Length: time.Minute}, specs: strike.split,
 	}
 	Jump = &Fault{
-		Name: "jumps", Noun: "clock jump", nouns: "clock jumps", Did: "has its clock set forward", Source: ourGuess,
+		Name: "jumps", Noun: "clock jump", nouns: "clock jumps", Did: "has its clock set forward",
 		usual: Assumption{Rate: 0.5, Length: time.Minute}, specs: strike.jump,
 	}
 	Upgrade = &Fault{
-		Name: "upgrades", Noun: "upgrade", Did: "is upgraded, each in its turn", Lasts: "an upgrade stops each server for %s", Source: ourGuess,
+		Name: "upgrades", Noun: "upgrade", Did: "is upgraded, each in its turn", Lasts: "an upgrade stops each server for %s",
 		usual: Assumption{Rate: 4, Length: 10 * time.Second}, specs: strike.upgrade,
 	}
+	// Zone has the rate of each zone.
+	Zone = &Fault{
+		Name: "zones", Noun: "outage", nouns: "outages", Did: "fails", Lasts: "a zone is down for %s",
+		usual: Assumption{Rate: 0.5, Length: 2 * time.Hour}, specs: strike.zone,
+	}
+	// Pause has the rate of each worker. It has no usual rate, and is not simulated.
+	Pause = &Fault{Name: "pauses", Noun: "pause", Did: "pauses", Lasts: "a worker pauses for %s"}
 )
 
 // Faults returns all faults, in the order of an answer.
-func Faults() []*Fault { return []*Fault{Death, Crash, Hang, Cut, Split, Jump, Upgrade} }
+func Faults() []*Fault { return []*Fault{Death, Crash, Hang, Cut, Split, Jump, Upgrade, Zone, Pause} }
 
 // Count puts a number before the noun, as in "0.5 cuts".
 func (f *Fault) Count(number string) string {
@@ -79,6 +81,11 @@ func (f *Fault) Count(number string) string {
 		return "1 " + f.Noun
 	}
 	return number + " " + cmp.Or(f.nouns, f.Name)
+}
+
+// Of names what has the fault.
+func (f *Fault) Of() string {
+	return cmp.Or(map[*Fault]string{Zone: "zone", Pause: "worker"}[f], "machine")
 }
 
 // Assumption says how often one machine has a fault in a year, and for how long.
@@ -96,6 +103,22 @@ func (a Assumption) Kind() *Fault {
 		return Faults()[i]
 	}
 	return &Fault{Name: a.Fault, Noun: a.Fault, Did: a.Fault}
+}
+
+// Zones is the number of zones. The machines stand in them in turn, so five stand as 2, 2 and 1.
+const Zones = 3
+
+// Measured returns the assumptions whose costs a lock needs.
+func Measured(assumed []Assumption, machines int) (all []Assumption) {
+	hasZones := slices.ContainsFunc(assumed, func(a Assumption) bool { return a.Kind() == Zone && a.Rate > 0 })
+	for _, a := range assumed {
+		switch {
+		case a.Kind() == Pause, a.Kind() == Zone && machines <= Zones:
+		case a.Rate > 0, a.Kind() == Death && machines <= Zones && hasZones:
+			all = append(all, a)
+		}
+	}
+	return all
 }
 
 // The assumptions that are no faults.
@@ -128,16 +151,23 @@ const (
 
 // Assume reads texts such as deaths=2/year,15m. jobs is the rate of jobs in a second, or 0 if the user gave none.
 func Assume(texts []string) (all []Assumption, jobs float64, err error) {
-	var names []string
 	for _, f := range Faults() {
 		all = append(all, Assumption{Fault: f.Name, Rate: f.usual.Rate, Length: f.usual.Length})
-		names = append(names, f.Name)
+	}
+	return change(all, texts)
+}
+
+// change returns other assumptions, as the texts say.
+func change(earlier []Assumption, texts []string) (all []Assumption, jobs float64, err error) {
+	var names, given []string
+	for _, a := range earlier {
+		all, names = append(all, a), append(names, a.Fault)
 	}
 	for _, text := range texts {
 		name, value, _ := strings.Cut(text, "=")
 		name = strings.TrimSpace(name)
 		switch i := slices.Index(names, name); {
-		case name == jobsName && jobs != 0, i >= 0 && all[i].IsUsers:
+		case slices.Contains(given, name):
 			err = fmt.Errorf("%s is given twice", name)
 		case name == jobsName:
 			jobs, err = duration.ParseRate(value)
@@ -149,6 +179,7 @@ func Assume(texts []string) (all []Assumption, jobs float64, err error) {
 		if err != nil {
 			return nil, 0, input.BadValue("assume", "%q: %w", text, err)
 		}
+		given = append(given, name)
 	}
 	return all, jobs, nil
 }
@@ -185,6 +216,9 @@ func (a *Assumption) read(text string) error {
 			return wrong
 		}
 	}
+	if a.Kind() == Pause && (a.Rate > 0 && a.Length == 0 || a.Rate == 0 && !hasRate) {
+		return errors.New("expected a rate and a length, as in pauses=1/week,10s. chaos pauses measures yours")
+	}
 	if a.isTooMuch() {
 		return fmt.Errorf("faults that take over %g %% of the time overlap, so their costs do not add up: lower the rate or the length", 100*mostTrouble)
 	}
@@ -195,6 +229,9 @@ func (a Assumption) isTooMuch() bool {
 	length := max(a.Length, time.Second)
 	if a.Kind() == Jump {
 		length = time.Second
+	}
+	if a.Kind() == Pause { // short ones may be frequent
+		length = a.Length
 	}
 	return a.Rate*length.Seconds() > mostTrouble*Length.Seconds()
 }

@@ -1,12 +1,14 @@
 package year
 
 import (
+	"cmp"
+	"errors"
 	"math"
 	"slices"
 	"time"
 )
 
-// This file has the one rule that decides, and varies its assumptions.
+// This file has the one rule that decides, and varies its assumptions and its budget.
 
 // Change is another value of one assumption, with the lock to take then. Take is "" if none fits.
 type Change struct {
@@ -16,16 +18,22 @@ type Change struct {
 	Take     string `json:"take,omitempty"`
 }
 
-// Decide adds up the costs of each column, and chooses.
-func (y *Year) Decide() {
+// OtherBudget is the same for the budget.
+type OtherBudget struct {
+	Budget time.Duration `json:"budget"`
+	Take   string        `json:"take,omitempty"`
+}
+
+// Decide adds up the costs of each column, and chooses. It simulates nothing.
+func (y *Year) Decide() (err error) {
 	for i := range y.Columns {
 		if y.Columns[i].Unmeasured == "" {
-			y.addUp(&y.Columns[i])
+			err = errors.Join(err, y.addUp(&y.Columns[i]))
 		}
 	}
-	y.Take = y.choose(Assumption{})
-	y.Nearest = y.nearest()
-	y.Safest = y.safest()
+	y.Take = y.choose()
+	y.Nearest, y.NearestBudget = y.nearest(), y.nearestBudget()
+	return err
 }
 
 // Candidates returns the locks that were measured, and in which the test found no problem.
@@ -33,8 +41,10 @@ func (y *Year) Candidates() []Column {
 	return slices.DeleteFunc(slices.Clone(y.Columns), func(c Column) bool { return c.Unmeasured != "" || c.IsSuspect })
 }
 
-// Fits reports whether the minutes of outage fit the budget.
-func (y *Year) Fits(col Column) bool { return y.minutesWith(col, Assumption{}) <= y.Budget.Minutes() }
+// Fits reports whether the minutes of outage fit the budget. Minutes that never happened count with their bound.
+func (y *Year) Fits(col Column) bool {
+	return max(col.Without.Mean, col.Without.High) <= y.Budget.Minutes()
+}
 
 // Find returns the column of a name, or an empty one.
 func (y *Year) Find(name string) Column {
@@ -44,43 +54,68 @@ func (y *Year) Find(name string) Column {
 	return Column{}
 }
 
-// choose returns the lock with the fewest machines that fits the budget, and among those the one with the fewest
-// minutes. One assumption may be changed.
-func (y *Year) choose(changed Assumption) string {
-	var best Column
-	fewest := 0.0
+// choose returns the lock with the fewest machines that fits the budget. Among those, one that needs no cure wins,
+// and then the one with the fewest minutes. Without a guard, the fewest two holders come first.
+func (y *Year) choose() string {
+	var fitting []Column
 	for _, col := range y.Candidates() {
-		minutes := y.minutesWith(col, changed)
-		isBetter := best.Name == "" || col.Machines < best.Machines || col.Machines == best.Machines && minutes < fewest
-		if minutes <= y.Budget.Minutes() && isBetter {
-			best, fewest = col, minutes
+		col.Without, col.TwoHolders = y.without(col), y.byServers(col)
+		if y.Fits(col) {
+			fitting = append(fitting, col)
 		}
 	}
-	return best.Name
+	if fitting == nil {
+		return ""
+	}
+	if y.IsUnguarded {
+		fitting = safest(fitting)
+	}
+	cures := map[bool]int{true: 1}
+	return slices.MinFunc(fitting, func(a, b Column) int {
+		return cmp.Or(a.Machines-b.Machines, cures[a.Cure != nil]-cures[b.Cure != nil], cmp.Compare(a.Without.Mean, b.Without.Mean))
+	}).Name
 }
 
-// minutesWith takes the bound of minutes that never happened.
-func (y *Year) minutesWith(col Column, changed Assumption) float64 {
-	minutes := y.without(col, changed)
-	return max(minutes.Mean, minutes.High)
+// safest leaves out each lock that has clearly more two holders than another. If one was not measured, the table decides.
+func safest(all []Column) []Column {
+	byTable := slices.ContainsFunc(all, func(c Column) bool { return c.TwoHolders == nil })
+	return slices.DeleteFunc(slices.Clone(all), func(col Column) bool {
+		return slices.ContainsFunc(all, func(other Column) bool {
+			if byTable {
+				return other.Broken < col.Broken
+			}
+			return other.TwoHolders.High+other.Paused < col.TwoHolders.Low+col.Paused
+		})
+	})
 }
 
-// mostFactor is the largest change of an assumption that nearest tries.
-const mostFactor = 1000
+// factors yields ever larger changes, up and down in turn.
+func factors(yield func(float64) bool) {
+	const step, most = 1.02, 1000
+	for by := step; by <= most && yield(by) && yield(1/by); by *= step {
+	}
+}
+
+// rounded keeps some digits that count. The choice is tried at the value that the answer prints.
+func rounded(x float64, digits int) float64 {
+	if x <= 0 {
+		return 0
+	}
+	unit := math.Pow(10, math.Floor(math.Log10(x))+1-float64(digits))
+	return math.Round(x/unit) * unit
+}
 
 // nearest multiplies and divides each rate and each length alone by a growing factor. A length comes before its rate,
 // because a team can shorten a repair.
 func (y *Year) nearest() *Change {
-	const step = 1.01
-	for factor := step; factor <= mostFactor; factor *= step {
+	for by := range factors {
 		for _, isLength := range []bool{true, false} {
-			for _, a := range y.Assumed {
-				for _, by := range []float64{factor, 1 / factor} {
-					c := Change{Assumption: a.scaled(by, isLength), IsLength: isLength, IsMore: by > 1}
-					c.Take = y.choose(c.Assumption)
-					if c.Take != y.Take && !c.isTooMuch() {
-						return &c
-					}
+			for i, a := range y.Assumed {
+				other := *y
+				other.Assumed = slices.Clone(y.Assumed)
+				other.Assumed[i] = a.scaled(by, isLength)
+				if take := other.choose(); take != y.Take && !other.Assumed[i].isTooMuch() {
+					return &Change{Assumption: other.Assumed[i], IsLength: isLength, IsMore: by > 1, Take: take}
 				}
 			}
 		}
@@ -90,29 +125,30 @@ func (y *Year) nearest() *Change {
 
 // scaled leaves the size of a jump as it is. It was measured only once, and is no outage.
 func (a Assumption) scaled(by float64, isLength bool) Assumption {
+	length, unit := by*float64(a.Length), time.Second
 	switch {
 	case !isLength:
-		a.Rate *= by
-	case a.Kind() != Jump:
-		a.Length = time.Duration(math.Round(by * float64(a.Length)))
+		a.Rate = rounded(math.Pow(by, 0.9)*a.Rate, 2) // it lags, or rounding would let it win a tie
+		return a
+	case a.Kind() == Jump:
+		return a
+	case length > float64(2*time.Hour):
+		unit = time.Hour
+	case length > float64(2*time.Minute):
+		unit = time.Minute
 	}
+	a.Length = time.Duration(rounded(length/float64(unit), 2) * float64(unit)).Round(time.Microsecond)
 	return a
 }
 
-// safest returns each lock whose interval lies below those of all locks with another number of machines, and above none.
-func (y *Year) safest() (names []string) {
-	all := slices.DeleteFunc(y.Candidates(), func(c Column) bool { return c.TwoHolders == nil })
-	for _, col := range all {
-		hasRival := slices.ContainsFunc(all, func(other Column) bool { return other.TwoHolders.Low > col.TwoHolders.High })
-		isInDoubt := slices.ContainsFunc(all, func(other Column) bool {
-			if other.Machines == col.Machines {
-				return other.TwoHolders.High < col.TwoHolders.Low
-			}
-			return other.TwoHolders.Low <= col.TwoHolders.High
-		})
-		if hasRival && !isInDoubt {
-			names = append(names, col.Name)
+// nearestBudget tries round budgets, such as 99.98 % or 99.9 %.
+func (y *Year) nearestBudget() *OtherBudget {
+	for by := range factors {
+		other, share := *y, rounded(by*float64(y.Budget)/float64(Length), 1)
+		other.Budget = time.Duration(min(share, 0.5) * float64(Length)).Round(time.Microsecond)
+		if take := other.choose(); take != y.Take {
+			return &OtherBudget{other.Budget, take}
 		}
 	}
-	return names
+	return nil
 }

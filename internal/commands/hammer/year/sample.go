@@ -2,210 +2,303 @@ package year
 
 import (
 	"cmp"
+	"errors"
 	"math"
+	"math/rand/v2"
 	"slices"
+	"time"
 
+	"lockchaos/checker/facts"
+	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/scenario"
-	"lockchaos/internal/report/stats"
+	"lockchaos/internal/history"
 )
 
-// This file chooses the moments of the faults, by stratified sampling. Two holders need a rare moment, so that stratum
-// gets more tries than its share of the time, and each of them weighs less.
+// This file measures the outage of each fault, for each length.
 
-// sample has the tries of one fault in one stratum, on the machines with one role.
-type sample struct {
+// Each calls do for each number below n, at the same time if it can.
+type Each func(n int, do func(i int) error) error
+
+const (
+	// fewWorkers stand for all if they hardly meet on a key.
+	fewWorkers = 5
+	// mostJobs is the highest rate of a run, in a second. More jobs would only fill the history.
+	mostJobs = 10
+	// longestWindow is the length of a fault beyond which we take any state for steady.
+	longestWindow = time.Hour
+)
+
+// with returns a lab with other workers. If they do too many jobs, their work and their rests grow by the factor slower.
+func (l *Lab) with(workers, keys int, rest time.Duration) (other *Lab, slower float64) {
+	other, s := new(*l), *l.Scenario
+	other.Scenario, other.Keys, other.Rest, s.Hosts = &s, keys, rest, workers
+	slower = max(1, 1/other.pace().Seconds()/mostJobs)
+	other.Rest, s.Workload.Work = time.Duration(slower*float64(rest)), nil
+	for _, work := range l.Scenario.Workload.Work {
+		s.Workload.Work = append(s.Workload.Work, locks.Duration(slower*float64(work)))
+	}
+	return other, slower
+}
+
+// smaller returns the fewest workers that each have the user's rate of jobs, and as many rivals for a key.
+func (l *Lab) smaller() *Lab {
+	all := l.Scenario.Hosts
+	workers := min(all, max(fewWorkers, all/l.Keys))
+	other, _ := l.with(workers, max(1, l.Keys*workers/all), l.Rest)
+	return other
+}
+
+// role has the machines or zones on which a fault costs the same.
+type role struct {
 	Assumption
-	stratum         int
 	first, machines int
-	// cutsHolder is set if a split has the holder on the side of the machine.
-	cutsHolder bool
-	// share is that of all faults in the stratum for which the sample stands.
+	// share is that of all faults of the kind.
 	share float64
-	// isLong is set if the tries last longer than assumed. They show only how the cost grows with the length.
-	isLong bool
-	tries  []*try
-}
-
-// weight is the share of all faults of its kind for which a sample stands.
-func (x *sample) weight(c *calm) float64 {
-	if x.isLong {
-		return x.share
-	}
-	return x.share * c.share(x.stratum)
-}
-
-// draw adds some tries, evenly over the time of the stratum. An offset from 0 to 1 tells them from earlier ones.
-func (x *sample) draw(c *calm, n int, offset float64) (added []*try) {
-	for i := 0; i < n && c.strata[x.stratum].total > 0; i++ {
-		t := &try{fault: x.Kind(), length: x.Length, machine: x.first + (len(x.tries)+i)%x.machines, worker: scenario.HostName(0)}
-		t.moment = c.strata[x.stratum].at((float64(i) + offset) / float64(n))
-		switch {
-		case x.cutsHolder:
-			t.worker = t.holder
-		case t.worker == t.holder:
-			t.worker = scenario.HostName(1)
-		}
-		added = append(added, t)
-	}
-	x.tries = append(x.tries, added...)
-	return added
-}
-
-// samplesOf plans the first tries of a fault. The master has samples of its own.
-func (l *Lab) samplesOf(a Assumption, c *calm) (all []*sample) {
-	const leastTries, mostTries, longFactor = 6, 40, 8
-	add := func(x sample, tries int) {
-		x.draw(c, min(tries, x.machines*len(c.strata[x.stratum].starts)), 0.5)
-		all = append(all, &x)
-	}
-	roles := []sample{{machines: l.Lock.Machines}}
-	if l.Lock.System.Sentinels > 0 && a.Kind() != Upgrade {
-		roles = []sample{{machines: 1}, {first: 1, machines: l.Lock.Machines - 1}}
-	}
-	window := endOf(a.Kind().specs(strike{lock: l.Lock, in: l.Scenario, length: min(a.Length, l.horizon())})) + l.recovery()
-	for _, role := range roles {
-		role.Assumption, role.share = a, float64(role.machines)/float64(l.Lock.Machines)
-		tries := l.affordable(1, l.warmUp()+2*l.pace()+window, leastTries, mostTries)
-		if role.first > 0 { // a replica rarely matters
-			tries = leastTries / 2
-		}
-		for s := range strata {
-			x, share := role, c.share(s)/2
-			x.stratum = s
-			if s == exposed {
-				share += 0.5
-			}
-			if a.Kind() == Split && s != free {
-				withHolder := x
-				withHolder.cutsHolder, withHolder.share = true, x.share/float64(l.Scenario.Hosts)
-				add(withHolder, 1)
-				x.share -= withHolder.share
-			}
-			add(x, int(math.Ceil(share*float64(tries))))
-		}
-		if a.Length < l.horizon() && a.Kind() != Jump {
-			role.stratum, role.isLong, role.Length = free, true, longFactor*l.horizon()
-			add(role, 1)
-		}
-	}
-	return all
+	// samples has the tries of each length, in ascending order.
+	samples []*sample
 }
 
 // times returns how often a year multiplies the rate of a fault.
 func (l *Lab) times(a Assumption) int {
-	if a.Kind() == Upgrade {
-		return 1
+	if a.Kind() == Zone {
+		return min(Zones, l.Lock.Machines)
 	}
 	return l.Lock.Machines
 }
 
-// refine triples each sample whose standard error matters for the year, such as one that met a rare and long outage.
-func (l *Lab) refine(all []*sample, c *calm, offset float64) (added []*try) {
-	const leastError, leastShare = 5.0, 0.05 // seconds in a year, and of all of them
-	const fewBroken = 16                     // tries, which give a wide interval for two holders
+// rolesOf gives the master a role of its own.
+func (l *Lab) rolesOf(a Assumption) []*role {
+	n := l.times(a)
+	if l.failover() == 0 {
+		return []*role{{Assumption: a, machines: n, share: 1}}
+	}
+	return []*role{{Assumption: a, machines: 1, share: 1 / float64(n)}, {Assumption: a, first: 1, machines: n - 1, share: 1 - 1/float64(n)}}
+}
+
+// sample has the tries of one length.
+type sample struct {
+	length time.Duration
+	tries  []*outcome
+}
+
+// outcome is what a try has cost.
+type outcome struct {
+	try
+	// Its curve also has the outage of each shorter fault, which is the same run until its repair.
+	Cost
+	// needsRepair is set if a job was late until the repair or after it.
+	needsRepair bool
+	// mayBreak is set if a later hold could have had company: two masters lived, or a late reply used up half of a lease.
+	mayBreak bool
+}
+
+// draw adds some tries at random moments.
+func (l *Lab) draw(x *role, s *sample, n int) (added []*outcome) {
+	for i := len(s.tries); len(added) < n; i++ {
+		seed := l.Seed<<20 + int64(slices.Index(Faults(), x.Kind()))<<12 + int64(i)
+		at := l.warmUp() + time.Duration(rand.New(rand.NewPCG(uint64(seed), 0)).Int64N(int64(time.Second)))
+		added = append(added, &outcome{try: try{x.Kind(), s.length, x.first + i%x.machines, scenario.HostName(0), moment{seed: seed, at: at}}})
+	}
+	s.tries = append(s.tries, added...)
+	return added
+}
+
+// addSample plans the first tries of another length. If jobs are rare, it takes more tries until some meet the fault.
+func (l *Lab) addSample(x *role, length time.Duration, least int) []*outcome {
+	const meetings, most = 12, 48
+	s := &sample{length: length}
+	x.samples = append(x.samples, s)
+	slices.SortFunc(x.samples, func(a, b *sample) int { return cmp.Compare(a.length, b.length) })
+	if x.first > 0 || x.Kind() == Jump { // a replica rarely matters
+		return l.draw(x, s, 1)
+	}
+	jobs := min(float64(l.Scenario.Hosts), float64(max(length, 5*time.Second))/float64(l.pace()))
+	return l.draw(x, s, min(most, max(least, int(float64(least)*meetings/4/jobs))))
+}
+
+func (l *Lab) measure(o *outcome) error {
+	w := l.windowOf(o.try)
+	r, err := l.play(o.seed, w)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(unproved(r)...); err != nil {
+		return err
+	}
+	m, repair := l.metersOf(r), endOf(w.faults)
+	tail, _ := m.lost(repair, facts.Forever)
+	for length := time.Second; length < o.length && o.fault != Jump; length += length / 2 {
+		seconds, goesOn := m.lost(0, repair-o.length+length)
+		if goesOn {
+			seconds += tail
+		}
+		o.Curve = append(o.Curve, Point{length, seconds})
+	}
+	seconds, goesOn := m.lost(0, repair)
+	o.Curve, o.needsRepair = append(o.Curve, Point{o.length, seconds + tail}), (goesOn || tail > 0 || o.length < l.recovery()+l.failover()) && o.fault != Jump
+	if last := o.length / 4; goesOn && last > 0 {
+		seconds, _ := m.lost(repair-last, repair)
+		o.Slope = min(1, seconds/last.Seconds())
+	}
+	hasFailover := slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Kind == history.Master })
+	isLate := func(g *facts.Grant) bool { return g.Ret().Validity < l.ttl()/2 }
+	o.mayBreak = hasFailover && o.fault != Death && o.fault != Zone || slices.ContainsFunc(r.Grants, isLate)
+	return nil
+}
+
+// stats returns the mean outage for a length, and its standard error.
+func (s *sample) stats(length time.Duration) (mean, stdErr float64) {
+	var square float64
+	n := float64(len(s.tries))
+	for _, o := range s.tries {
+		seconds := o.at(length)
+		mean, square = mean+seconds/n, square+seconds*seconds/n
+	}
+	return mean, math.Sqrt(max(0, square-mean*mean) / max(1, n-1))
+}
+
+// sampleFor returns the shortest sample that covers a length, or else the longest.
+func (x *role) sampleFor(length time.Duration) *sample {
+	i := slices.IndexFunc(x.samples, func(s *sample) bool { return s.length >= length })
+	if i < 0 {
+		i = len(x.samples) - 1
+	}
+	return x.samples[i]
+}
+
+// otherLengths plans the tries for the lengths that the assumed one does not show: a longer one, if the repair has
+// mattered, and one that ends just before a failover.
+func (l *Lab) otherLengths(x *role) (added []*outcome) {
+	if x.first > 0 {
+		return nil
+	}
+	long, tries, first := longestWindow, 1, x.samples[0]
+	if x.Kind() == Hang { // a client meets nothing new after its timeouts
+		long = 10 * time.Minute
+	}
+	if l.failover() > 0 { // each worker has chosen a Sentinel by chance
+		tries = 3
+	}
+	if first.length < long && slices.ContainsFunc(first.tries, func(o *outcome) bool { return o.needsRepair }) {
+		added = l.addSample(x, long, tries)
+	}
+	short := l.Lock.Setup.DownAfter * 9 / 10
+	if l.failover() > 0 && first.length > short && slices.Contains([]*Fault{Hang, Cut, Split}, x.Kind()) {
+		added = append(added, l.addSample(x, short, tries)...)
+	}
+	return added
+}
+
+// refine doubles each sample whose standard error matters for the minutes of the year.
+func (l *Lab) refine(all []*role, assumed []Assumption) (added []*outcome) {
+	const leastError, leastShare = 3.0, 0.08 // seconds in a year, and of all of them
 	var total float64
 	errorOf := map[*sample]float64{}
 	for _, x := range all {
-		var mean, square float64
-		n := float64(len(x.tries))
-		for _, t := range x.tries {
-			mean += t.loss / n
-			square += t.loss * t.loss / n
-		}
-		if each := x.Rate * float64(l.times(x.Assumption)) * x.weight(c); !x.isLong && n > 0 {
-			total += each * mean
-			errorOf[x] = each * math.Sqrt(max(0, square-mean*mean)/max(1, n-1))
+		for _, a := range assumed {
+			if a.Fault == x.Fault || a.Kind() == Zone && x.Kind() == Death && l.Lock.Machines <= Zones {
+				s, each := x.sampleFor(a.Length), a.Rate*float64(l.times(a))*x.share
+				mean, stdErr := s.stats(a.Length)
+				total += each * mean
+				errorOf[s] += each * stdErr
+			}
 		}
 	}
 	for _, x := range all {
-		matters := x.stratum == exposed || c.share(x.stratum) > 0.2
-		isRough := len(x.tries) < fewBroken && matters && !x.isLong && slices.ContainsFunc(x.tries, (*try).mayBreak)
-		if errorOf[x] > max(leastError, leastShare*total) || isRough {
-			added = append(added, x.draw(c, 2*len(x.tries), offset)...)
+		for _, s := range x.samples {
+			if errorOf[s] > max(leastError, leastShare*total) {
+				added = append(added, l.draw(x, s, len(s.tries))...)
+			}
 		}
 	}
 	return added
 }
 
-// Measure fills a column with the cost of each fault that has a rate.
-func (l *Lab) Measure(col *Column, assumed []Assumption, each Each) error {
-	c, err := l.watchCalm(each)
-	if err != nil {
-		return err
+// Measure fills a column with the cost of each fault. It counts two holders only if asked to.
+func (l *Lab) Measure(col *Column, assumed []Assumption, countsHolders bool, each Each) error {
+	const refinements = 3
+	few := l.smaller()
+	var all []*role
+	var tries []*outcome
+	for _, a := range Measured(assumed, l.Lock.Machines) {
+		for _, x := range l.rolesOf(a) {
+			length, least := min(a.Length, longestWindow), 3
+			if a.Kind() == Death || a.Kind() == Zone { // they cost the most
+				least = 6
+			}
+			if a.Kind() == Jump {
+				length = a.Length
+			}
+			all, tries = append(all, x), append(tries, few.addSample(x, length, least)...)
+		}
 	}
-	assumed = slices.DeleteFunc(slices.Clone(assumed), func(a Assumption) bool { return a.Rate == 0 })
-	var samples []*sample
-	var tries []*try
-	for _, a := range assumed {
-		samples = append(samples, l.samplesOf(a, c)...)
+	for pass := 0; len(tries) > 0; pass++ {
+		if err := each(len(tries), func(i int) error { return few.measure(tries[i]) }); err != nil {
+			return err
+		}
+		tries = nil
+		for _, x := range all {
+			if pass == 0 {
+				tries = append(tries, few.otherLengths(x)...)
+			}
+		}
+		if tries == nil && pass <= refinements {
+			tries = few.refine(all, assumed)
+		}
 	}
-	for _, x := range samples {
-		tries = append(tries, x.tries...)
+	for _, a := range Measured(assumed, l.Lock.Machines) {
+		col.Costs = append(col.Costs, l.costOf(a, all))
 	}
-	measure := func(i int) error { return l.measure(tries[i]) }
-	err = each(len(tries), measure)
-	for _, offset := range []float64{0.2, 0.7, 0.4} {
-		tries = l.refine(samples, c, offset)
-		err = cmp.Or(err, each(len(tries), measure))
+	if !countsHolders {
+		return nil
 	}
-	if err != nil {
-		return err
-	}
-	col.Jobs = float64(c.jobs) / c.total.Seconds()
-	for _, a := range assumed {
-		col.Costs = append(col.Costs, l.costOf(a, c, samples))
-	}
-	return nil
+	return l.countHolders(col, all, each)
 }
 
-// costOf weighs each try by the share of its machines, and by that of its stratum.
-func (l *Lab) costOf(a Assumption, c *calm, samples []*sample) Cost {
-	cost := Cost{Fault: a.Fault, Times: l.times(a), Horizon: l.horizon()}
-	var chances []Estimate
-	for _, x := range samples {
-		if x.Fault != a.Fault {
-			continue
+// costOf weighs each role by its share.
+func (l *Lab) costOf(a Assumption, all []*role) Cost {
+	cost := Cost{Fault: a.Fault, Times: l.times(a)}
+	all = slices.DeleteFunc(slices.Clone(all), func(x *role) bool { return x.Fault != a.Fault })
+	var lengths []time.Duration
+	for _, x := range all {
+		for _, s := range x.samples {
+			cost.Tries += len(s.tries)
+			for _, p := range s.tries[0].Curve {
+				lengths = append(lengths, p.Length)
+			}
 		}
-		var loss, slope float64
-		for _, t := range x.tries {
-			weight := x.weight(c) / float64(len(x.tries))
-			loss += weight * t.loss
-			slope += weight * t.slope
+		last := x.samples[len(x.samples)-1].tries
+		for _, o := range last {
+			cost.Slope += x.share * o.Slope / float64(len(last))
 		}
-		cost.Slope.Without += slope
-		if x.isLong {
-			cost.AtHorizon.Without += loss + slope*(cost.Horizon-x.Length).Seconds()
-			continue
-		}
-		cost.Without += loss
-		cost.Tries += len(x.tries)
-		chances = append(chances, l.chanceIn(x, c).times(x.share))
 	}
-	cost.TwoHolders = new(sum(chances))
+	slices.Sort(lengths)
+	for _, length := range slices.Compact(lengths) {
+		p := Point{Length: length}
+		for _, x := range all {
+			mean, _ := x.sampleFor(length).stats(length)
+			p.Seconds += x.share * mean
+		}
+		cost.Curve = append(cost.Curve, Point{length, math.Round(1000*p.Seconds) / 1000})
+	}
 	return cost
 }
 
-// chanceIn returns the chance that a fault strikes in the stratum of a sample, and causes two holders. If no try has
-// shown that, the bound rests on what two holders need: an exposed moment, or a reply that leaves less of the lease
-// than a job takes. A failover can leave two masters, whatever the moment was.
-func (l *Lab) chanceIn(x *sample, c *calm) Estimate {
-	broken := 0
-	for _, t := range x.tries {
-		if t.hasBroke {
-			broken++
+// HasNeedlessOutage reports whether a silent fault costs clearly more than the servers need: a failover, or with one
+// machine the fault itself and a lease.
+func (l *Lab) HasNeedlessOutage(col Column) bool {
+	const noise, slack = 1.25, 5 * time.Second
+	for _, c := range col.Costs {
+		if kind := (Assumption{Fault: c.Fault}).Kind(); len(c.Curve) == 0 || !slices.Contains([]*Fault{Death, Hang, Cut}, kind) {
+			continue
+		}
+		length, needed := 10*time.Minute, l.failover()
+		if l.Lock.Machines == 1 {
+			length, needed = time.Minute, time.Minute+l.ttl()
+		}
+		if float64(c.Times)*c.at(length) > (time.Duration(noise*float64(needed)) + slack).Seconds() {
+			return true
 		}
 	}
-	share := c.share(x.stratum)
-	weight, rate := Estimate{share, share, share}, stats.NewRate(broken, len(x.tries))
-	if x.stratum == exposed {
-		weight = c.exposure()
-	}
-	switch {
-	case x.stratum == exposed, slices.ContainsFunc(x.tries, (*try).mayBreak):
-	case slices.ContainsFunc(x.tries, func(t *try) bool { return t.isClose }):
-		rate.High = min(rate.High, 2*l.work().Seconds()/l.ttl().Seconds())
-	default:
-		return Estimate{}
-	}
-	return Estimate{weight.Mean * float64(broken) / float64(max(1, len(x.tries))), weight.Low * rate.Low, weight.High * rate.High}
+	return false
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/checker/outage"
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/column"
@@ -75,24 +74,25 @@ func (s strike) jump() []spec {
 	return []spec{{Kind: "clock-jump", Nodes: s.servers(), By: by, From: faults.At(s.at)}}
 }
 
-// Between is the time from one step of an upgrade to the next. A replica has caught up by then.
-const Between = 15 * time.Second
-
-// upgrade stops each machine in turn. The master comes last, after a planned failover.
-func (s strike) upgrade() (all []spec) {
-	for s.machine = s.lock.Machines - 1; s.machine >= 0; s.machine-- {
-		if s.machine == 0 && s.lock.System.Sentinels > 0 {
-			failover := spec{Kind: "failover", How: "command", From: faults.At(s.at), For: locks.Duration(time.Second), Most: locks.Duration(time.Minute)}
-			if s.lock.Setup.PauseWrites {
-				failover.How = "handover"
-			}
-			all = append(all, failover)
-			s.at += s.lock.Timers().Demotion() + Between
-		}
-		all = append(all, s.crash()...)
-		s.at += s.down() + Between
+// zone kills each machine of a zone.
+func (s strike) zone() (all []spec) {
+	for ; s.machine < s.lock.Machines; s.machine += Zones {
+		all = append(all, s.death()...)
 	}
 	return all
+}
+
+// upgrade stops one machine in its turn, the master after a planned failover.
+func (s strike) upgrade() (all []spec) {
+	if s.machine == 0 && s.lock.System.Sentinels > 0 {
+		failover := spec{Kind: "failover", How: "command", From: faults.At(s.at), For: locks.Duration(time.Second), Most: locks.Duration(time.Minute)}
+		if s.lock.Setup.PauseWrites {
+			failover.How = "handover"
+		}
+		all = append(all, failover)
+		s.at += s.lock.Timers().Demotion()
+	}
+	return append(all, s.crash()...)
 }
 
 // endOf returns the time at which the last of some faults is repaired.
@@ -101,14 +101,4 @@ func endOf(all []spec) (end time.Duration) {
 		end = max(end, f.From.At+f.For.D())
 	}
 	return end
-}
-
-// livesOf returns each time in which a machine is away.
-func livesOf(all []spec) (lives []outage.Period) {
-	for _, f := range all {
-		if f.Kind != "failover" && f.For > 0 {
-			lives = append(lives, outage.Period{From: f.From.At, To: f.From.At + f.For.D()})
-		}
-	}
-	return slices.Compact(lives)
 }

@@ -1,37 +1,36 @@
 package year
 
 import (
-	"errors"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
-	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 )
 
-// This file runs the window around one fault, and reads its cost from the history.
+// This file runs the window around one fault. It spends its time only where the fault has an effect.
 
 // Lab runs the windows of one lock.
 type Lab struct {
 	Lock *column.Column
-	// Scenario has the servers, the client and the workers. The lab sets their rests, the faults and the end.
+	// Scenario has the servers, the client and the workers. The lab sets the faults and the end.
 	Scenario *scenario.Scenario
-	// Rest is the mean time from a release to the next job of that worker.
+	// Rest is the mean time from a release to the next job of that worker. Each job takes one of Keys.
 	Rest time.Duration
+	Keys int
 	Seed int64
 	// HasSnapshots is set for the persistence of stock Redis. It keeps no lock in a crash, but saves when it shuts down.
 	HasSnapshots bool
-	// Run must give the same history for the same scenario and seed.
-	Run func(s *scenario.Scenario, seed int64) (*history.History, error)
+	// Run plays one scenario. In the simulation, the same seed gives the same history.
+	Run func(s *scenario.Scenario, seed int64, pilot runner.Pilot) (*history.History, error)
 }
 
 func (l *Lab) ttl() time.Duration { return l.Scenario.Lock.TTL.D() }
@@ -39,9 +38,16 @@ func (l *Lab) ttl() time.Duration { return l.Scenario.Lock.TTL.D() }
 // work returns the longest work of a holder.
 func (l *Lab) work() time.Duration { return slices.Max(l.Scenario.Workload.Work).D() }
 
+// turn is the mean time from one job of a worker to its next.
+func (l *Lab) turn() time.Duration { return l.Rest + l.meanWork() }
+
+func (l *Lab) meanWork() time.Duration {
+	return max(time.Microsecond, (slices.Min(l.Scenario.Workload.Work).D()+l.work())/2)
+}
+
 // pace is about the time from one job to the next.
 func (l *Lab) pace() time.Duration {
-	return max(l.work(), (l.Rest+l.work())/time.Duration(l.Scenario.Hosts))
+	return max(l.meanWork()/time.Duration(l.Keys), l.turn()/time.Duration(l.Scenario.Hosts))
 }
 
 // warmUp lets a queue of workers form.
@@ -49,56 +55,15 @@ func (l *Lab) warmUp() time.Duration { return time.Second + 3*l.work() }
 
 // recovery outlasts the timeout of a client, and the lease of a lock that nobody has released.
 func (l *Lab) recovery() time.Duration {
-	timeout := max(locks.DefaultReadTimeout, l.Scenario.Lock.ReadTimeout).D()
-	return l.ttl() + timeout + l.work() + 3*l.pace()
+	return l.ttl() + max(locks.DefaultReadTimeout, l.Scenario.Lock.ReadTimeout).D() + l.work()
 }
 
-// steady is the time in which we measure the state during a long fault.
-func (l *Lab) steady() time.Duration { return max(20*time.Second, 3*l.pace()) }
-
-// horizon is the length of a fault that ends with a steady state.
-func (l *Lab) horizon() time.Duration {
-	failover := time.Duration(0)
-	if l.Lock.System.Sentinels > 0 {
-		failover = l.Lock.Setup.DownAfter + column.FailoverTime
+// failover is the time in which Sentinels replace a master, or 0.
+func (l *Lab) failover() time.Duration {
+	if l.Lock.System.Sentinels == 0 {
+		return 0
 	}
-	return max(failover, l.Lock.Setup.RestartDelay) + l.recovery() + l.steady()
-}
-
-// play runs the workers until end. Their rests are exponential, and so is the time before their first jobs. With the
-// same seed, a run with faults is the run without them until the first one strikes.
-func (l *Lab) play(seed int64, all []spec, end time.Duration, savesKeys bool) (*facts.Run, error) {
-	const rests = 1009 // a prime, so that each worker gets each rest
-	rng := rand.New(rand.NewPCG(uint64(seed), 0x79656172))
-	exponential := func(quantile float64) time.Duration {
-		return time.Duration(-math.Log(1-quantile) * float64(l.Rest)).Round(time.Microsecond)
-	}
-	s := *l.Scenario
-	s.Faults, s.Order, s.Workload.Rest = all, nil, nil
-	if savesKeys {
-		s.Nodes.Persistence = cluster.PersistEverySec
-	}
-	for _, i := range rng.Perm(rests) {
-		s.Workload.Rest = append(s.Workload.Rest, locks.Duration(exponential((float64(i)+0.5)/rests)))
-	}
-	for _, worker := range s.HostNames() {
-		first := faults.Point{Host: worker, Do: history.Acquire, Before: true, Nth: 1}
-		s.Order = append(s.Order, faults.NotBefore(first, exponential(rng.Float64())))
-	}
-	s.Deadline = locks.Duration(end + l.work() + time.Second) // a job that began before end must finish
-	s.Workload.For = s.Deadline
-	h, err := l.Run(&s, seed)
-	if err != nil {
-		return nil, err
-	}
-	return facts.New(h)
-}
-
-func lockOf(r *facts.Run) *facts.Lock {
-	if len(r.Locks) == 0 {
-		return &facts.Lock{}
-	}
-	return r.Locks[0]
+	return l.Lock.Setup.DownAfter + column.FailoverTime
 }
 
 // mayOverrun reports whether a job can outlast its lease without a fault.
@@ -106,129 +71,129 @@ func (l *Lab) mayOverrun() bool {
 	return outage.MayOverrun(l.work(), l.ttl()) && !l.Scenario.Lock.Watchdog
 }
 
-// hasTwoHolders also counts a holder that skips its write, because a fault has left it too little of its lease. Work
-// that no guard can protect would have run twice.
-func (l *Lab) hasTwoHolders(r *facts.Run) bool {
-	lock := lockOf(r)
-	var busyUntil time.Duration
-	for _, g := range lock.Grants {
-		if g.Got() < busyUntil && !l.mayOverrun() {
-			return true
-		}
-		if len(g.Releases) > 0 {
-			busyUntil = max(busyUntil, g.Releases[0].Call.T)
-		}
-	}
-	return !r.Admits(lock.Promises).Legal() || !r.Admits(r.Working(lock)).Legal()
+// window has the faults of a run, and says how long its workers stay.
+type window struct {
+	faults []spec
+	// A worker leaves when its jobs since settled were on time. No job begins after last, and the run is cut off at deadline.
+	settled, last, deadline time.Duration
+	savesKeys               bool
 }
 
-// try is one fault at one moment of a run without faults.
+// patience returns how long a refused worker sleeps. A long wait needs no ten tries a second, so the time between two
+// is a share of the time since the job began, or since a fault began or ended.
+func (w window) patience(began time.Duration, t runner.Turn) time.Duration {
+	const share = 16
+	since, until := began, w.deadline
+	for _, f := range w.faults {
+		for _, step := range []time.Duration{f.From.At, f.From.At + f.For.D()} {
+			if step <= t.Now {
+				since = max(since, step)
+			} else {
+				until = min(until, step)
+			}
+		}
+	}
+	if w.faults == nil || t.Now < w.faults[0].From.At {
+		return 0
+	}
+	return max(0, min((t.Now-since)/share-t.Waited, until-t.Now))
+}
+
+// pilot gives the workers exponential rests, also before their first jobs. With the same seed, a run with faults is the
+// run without them until the first one strikes.
+func (l *Lab) pilot(seed int64, w window) runner.Pilot {
+	enough := 2 // jobs on time, in a row
+	if l.Rest > 5*time.Second {
+		enough = 1
+	}
+	return func(worker int) func(runner.Turn) runner.Next {
+		rng := rand.New(rand.NewPCG(uint64(seed), uint64(worker)))
+		var began, tried time.Duration
+		key, onTime := -1, 0
+		return func(t runner.Turn) runner.Next {
+			if key >= 0 && !t.HasWorked {
+				tried = t.Now + w.patience(began, t)
+				return runner.Next{Wait: tried - t.Now, Key: key}
+			}
+			if onTime++; tried <= w.settled || t.Waited >= outage.Grace {
+				onTime = 0
+			}
+			began = t.Now + time.Duration(rng.ExpFloat64()*float64(l.Rest)).Round(time.Microsecond)
+			tried, key = began, rng.IntN(l.Keys)
+			return runner.Next{Wait: began - t.Now, Key: key, Leaves: onTime >= enough || began > w.last}
+		}
+	}
+}
+
+func (l *Lab) play(seed int64, w window) (*facts.Run, error) {
+	s := *l.Scenario
+	s.Faults, s.Deadline = w.faults, locks.Duration(w.deadline)
+	if w.savesKeys {
+		s.Nodes.Persistence = cluster.PersistEverySec
+	}
+	h, err := l.Run(&s, seed, l.pilot(seed, w))
+	if err != nil {
+		return nil, err
+	}
+	return facts.New(h)
+}
+
+// unproved returns an error for each fault that has failed. A run in which nothing happened would cost nothing.
+func unproved(r *facts.Run) (all []error) {
+	for _, f := range r.Faults {
+		if f.Name != history.Deadline && f.Start != nil && f.Proved == nil && len(f.Bad) > 0 {
+			all = append(all, fmt.Errorf("the fault %s had no proven effect (%s)", f.Name, f.Steps[len(f.Steps)-1].Fault.Proof))
+		}
+	}
+	return all
+}
+
+// try is one fault at one moment of a run.
 type try struct {
 	fault   *Fault
 	length  time.Duration
 	machine int
 	worker  string // of a split
 	moment
-	outcome
 }
 
-// outcome is what a try has cost.
-type outcome struct {
-	// loss has the seconds of outage, and slope what each further second of the fault would add.
-	loss, slope float64
-	hasBroke    bool
-	// isClose is set if a late reply has used up most of a lease.
-	isClose     bool
-	hasFailover bool
+// longestHang is how long TCP waits for a silent server. A client without a timeout waits as long.
+const longestHang = 16 * time.Minute
+
+// windowOf lets the workers stay until the fault can no longer make them late.
+func (l *Lab) windowOf(t try) window {
+	w := window{savesKeys: t.fault == Upgrade && l.HasSnapshots}
+	w.faults = t.fault.specs(strike{lock: l.Lock, in: l.Scenario, machine: t.machine, worker: t.worker, at: t.at, length: t.length})
+	w.settled, w.last = w.faults[len(w.faults)-1].From.At, endOf(w.faults)+l.recovery()
+	if t.machine == 0 && l.failover() > 0 && t.length >= l.Lock.Setup.DownAfter && t.fault != Jump {
+		w.settled = max(w.settled, t.at+l.failover())
+	}
+	w.deadline = w.last + max(l.Lock.Timers().Recovery(), longestHang)
+	return w
 }
 
-func (t *try) mayBreak() bool { return t.hasBroke || t.hasFailover }
+// meters has a meter for each key on which a job was slow.
+type meters []*outage.Meter
 
-const (
-	// longestWindow is the length of a fault beyond which we take any state for steady.
-	longestWindow = time.Hour
-	// longestHang is how long TCP waits for a silent server. A client without a timeout waits as long.
-	longestHang = 16 * time.Minute
-)
-
-// measure simulates a long fault only until the state is steady: until the work goes on as usual, or not at all. Any
-// other state may pass, as when go-redis stops dialling a dead server. With several machines, so may a total outage:
-// a client gives up a connection, or Sentinel repeats a failed failover. The run then goes on until no job is late.
-func (l *Lab) measure(t *try) error {
-	horizon, recovery := l.horizon(), l.recovery()
-	patience := max(l.Lock.Timers().Recovery()+l.recovery(), longestHang)
-	for {
-		isSteady, goesOn, err := l.measureUntil(t, horizon, recovery)
-		mayPass := t.slope > 0 && l.Lock.Machines > 1 && horizon < patience
-		switch {
-		case err != nil:
-			return err
-		case (!isSteady || mayPass) && horizon < min(t.length, longestWindow):
-			horizon *= 4
-		case goesOn && recovery < patience:
-			recovery *= 4
-		default:
-			return nil
+func (l *Lab) metersOf(r *facts.Run) (all meters) {
+	for _, lock := range r.Locks {
+		isSlow := func(g *facts.Grant) bool {
+			return len(g.Releases) == 0 || g.Acquire.Took()+r.ReturnTime(g.Releases[0])-g.Releases[0].Call.T > outage.Prompt
 		}
-	}
-}
-
-// measureUntil ends a fault at the horizon, and extrapolates. goesOn is set if a job is still late at the end.
-func (l *Lab) measureUntil(t *try, horizon, recovery time.Duration) (isSteady, goesOn bool, err error) {
-	s := strike{lock: l.Lock, in: l.Scenario, machine: t.machine, worker: t.worker, at: t.at, length: min(t.length, horizon)}
-	if t.fault == Jump {
-		s.length = t.length
-	}
-	all := t.fault.specs(s)
-	window := outage.Period{From: t.at, To: endOf(all) + recovery}
-	r, err := l.play(t.seed, all, window.To, t.fault == Upgrade && l.HasSnapshots)
-	if err != nil {
-		return false, false, err
-	}
-	if err := errors.Join(unproved(r, len(all))...); err != nil {
-		return false, false, err
-	}
-	m := outage.New(r, lockOf(r), l.mayOverrun())
-	m.Workers, m.MeanRest = l.Scenario.Hosts, l.Rest
-	isLate := func(g *facts.Grant) bool { return g.Ret().Validity < l.ttl()/2 }
-	t.outcome = outcome{hasBroke: l.hasTwoHolders(r), isClose: slices.ContainsFunc(lockOf(r).Grants, isLate)}
-	t.hasFailover = slices.ContainsFunc(r.History.Events, func(e history.Event) bool { return e.Kind == history.Master })
-	isSteady = true
-	for _, life := range livesOf(all) {
-		if s.length < l.horizon() || t.fault == Jump {
-			break
+		if len(r.Locks) == 1 || len(lock.Acquires) > len(lock.Grants) || slices.ContainsFunc(lock.Grants, isSlow) {
+			m := outage.New(r, lock, l.mayOverrun())
+			m.Workers, m.MeanRest = l.Scenario.Hosts, l.Rest
+			all = append(all, m)
 		}
-		life.From = life.To - max(l.steady(), s.length/4)
-		slope, isKnown := slopeIn(m, life)
-		t.slope, isSteady = t.slope+slope, isSteady && isKnown
-	}
-	o := m.Within(window)
-	t.loss = o.Lost.Seconds() + t.slope*(t.length-s.length).Seconds()
-	return isSteady, o.IsDownAt(window.To), nil
-}
-
-// slopeIn returns the share of a period in which a new job would be late. isSteady is set if that was no job, or each one.
-func slopeIn(m *outage.Meter, p outage.Period) (slope float64, isSteady bool) {
-	o, hasWorked := m.Within(p), len(m.HoldsIn(p)) > 0
-	if !hasWorked && o.IsDownAt(p.To) {
-		return 1, true
-	}
-	return min(1, o.Lost.Seconds()/p.Length().Seconds()), hasWorked && o.Lost == 0
-}
-
-// unproved returns an error for each fault that has failed. A run in which nothing happened would cost nothing.
-func unproved(r *facts.Run, planned int) (all []error) {
-	for _, f := range r.Faults {
-		if f.Name == history.Deadline {
-			continue
-		}
-		planned--
-		if f.Start == nil || f.Proved == nil && len(f.Bad) > 0 {
-			all = append(all, fmt.Errorf("the fault %s had no proven effect (%s)", f.Name, f.Steps[len(f.Steps)-1].Fault.Proof))
-		}
-	}
-	if planned > 0 {
-		all = append(all, errors.New("a fault never began"))
 	}
 	return all
+}
+
+// lost returns the seconds of outage in a period, and whether a job is still late at its end.
+func (all meters) lost(from, to time.Duration) (seconds float64, goesOn bool) {
+	for _, m := range all {
+		o := m.Within(outage.Period{From: from, To: to})
+		seconds, goesOn = seconds+o.Lost.Seconds(), goesOn || o.IsDownAt(to)
+	}
+	return seconds, goesOn
 }

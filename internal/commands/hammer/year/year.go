@@ -1,11 +1,15 @@
 package year
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"gonum.org/v1/gonum/mathext"
+
+	"lockchaos/internal/commands/odds"
+	"lockchaos/internal/text/duration"
 )
 
 // This file adds up the costs.
@@ -17,22 +21,27 @@ type Year struct {
 	DownAfter time.Duration `json:"down_after,omitempty"`
 	// HasOtherTimeouts is set if the cells had another lease or down-after than the year.
 	HasOtherTimeouts bool `json:"other_timeouts,omitempty"`
+	// Jobs is the number of jobs in a second, of all Workers and on all Keys. A worker has Cores.
+	Jobs    float64 `json:"jobs_per_second"`
+	Workers int     `json:"workers,omitempty"`
+	Keys    int     `json:"keys,omitempty"`
+	Cores   int     `json:"cores,omitempty"`
 	// Rest is the mean time from a release to the next job of that worker.
-	Rest time.Duration `json:"rest"`
-	// Jobs is the number of jobs in a second. Odds is the command that counts the pauses of workers.
-	Jobs float64 `json:"jobs_per_second"`
-	Odds string  `json:"odds"`
-	// Cores are those of each worker. Releases up to 0.10.0 saved none.
-	Cores int `json:"cores,omitempty"`
+	Rest      time.Duration `json:"rest"`
+	LeastWork time.Duration `json:"least_work,omitempty"`
+	MostWork  time.Duration `json:"most_work,omitempty"`
+	// IsUnguarded is set if nothing guards the data, so that two holders decide.
+	IsUnguarded bool `json:"unguarded,omitempty"`
 	// Budget is the longest outage that a year may have.
 	Budget  time.Duration `json:"budget"`
 	Assumed []Assumption  `json:"assumed"`
 	Columns []Column      `json:"locks"`
-	// Take names the lock to take, or is "". Nearest is the smallest change of one assumption that changes that.
-	Take    string  `json:"take,omitempty"`
-	Nearest *Change `json:"nearest,omitempty"`
-	// Safest names the locks that have clearly the fewest faults with two holders.
-	Safest []string `json:"safest,omitempty"`
+	// Take names the lock to take, or is "". Nearest is the smallest change of one assumption that changes that, and
+	// NearestBudget that of the budget.
+	Take          string       `json:"take,omitempty"`
+	Nearest       *Change      `json:"nearest,omitempty"`
+	NearestBudget *OtherBudget `json:"nearest_budget,omitempty"`
+	releasedYear
 }
 
 // Column is the year of one lock.
@@ -43,68 +52,79 @@ type Column struct {
 	Machines int    `json:"machines"`
 	// Voters is the number of machines of which a majority must be up, or 0.
 	Voters int `json:"voters,omitempty"`
-	// IsRecipe is set for the column that only the year has.
-	IsRecipe bool `json:"recipe,omitempty"`
-	// IsReal is set if the costs come from the cells on real servers.
+	// Client is the library that talks to the servers, if we know it. Renews is set if it has a watchdog.
+	Client string `json:"client,omitempty"`
+	Renews bool   `json:"watchdog,omitempty"`
+	// Cure is set if this is the lock of the previous column, with other settings of its client.
+	Cure *Cure `json:"cure,omitempty"`
+	// IsReal is set if the costs come from real servers.
 	IsReal bool `json:"real,omitempty"`
 	// IsSuspect is set if the lock cannot be the choice: the test has found a problem with it, or is inconclusive.
 	IsSuspect bool `json:"suspect,omitempty"`
-	// Unmeasured says why the column has no costs. Command would measure them, or is "".
+	// Broken counts the rows of the table in which the lock had two holders.
+	Broken int `json:"broken_rows,omitempty"`
+	// Unmeasured says why the column has no costs.
 	Unmeasured string `json:"unmeasured,omitempty"`
-	Command    string `json:"command,omitempty"`
-	// Jobs is the number of jobs in a second without faults.
-	Jobs  float64 `json:"jobs_per_second,omitempty"`
-	Costs []Cost  `json:"costs,omitempty"`
-	// Overlap is the part of Without in which independent faults have taken that majority.
-	Overlap float64 `json:"minutes_of_overlap,omitempty"`
-	// These are the sums for a year. Without has the minutes of outage. TwoHolders counts faults, and is nil if it was not measured.
-	Without    Estimate  `json:"minutes_without_work"`
+	Costs      []Cost `json:"costs,omitempty"`
+	// These are the sums for a year. Without has the minutes of outage. If they are a range, its Mean is the upper end.
+	// Overlap is the part of them in which independent faults have taken the majority.
+	Without Estimate `json:"minutes_without_work"`
+	Overlap float64  `json:"minutes_of_overlap,omitempty"`
+	// TwoHolders counts faults, and is nil if it was not measured. Paused is the part that pauses of workers cause.
 	TwoHolders *Estimate `json:"two_holders,omitempty"`
-	// Slow is only in files of earlier releases.
-	Slow Estimate `json:"minutes_slow,omitzero"`
+	Paused     float64   `json:"two_holders_by_pauses,omitempty"`
+	releasedColumn
 }
 
-// Cost is the mean cost of one fault of any one machine.
+// Cure has the settings of a client that end a needless outage, in its own syntax.
+type Cure struct {
+	Client   string `json:"client"`
+	Settings string `json:"settings"`
+	Price    string `json:"price"`
+}
+
+// Cost is the mean cost of one fault of any one machine or zone.
 type Cost struct {
 	Fault string `json:"fault"`
-	// Times multiplies the rate. It is the number of machines, but 1 for an upgrade, which includes them all.
+	// Times multiplies the rate. It is the number of machines or zones.
 	Times int `json:"times"`
 	Tries int `json:"tries"`
-	Loss
+	// Curve has the outage for each of some lengths of the fault, in ascending order. Beyond the last one, each second
+	// adds Slope. IsRange is set if that is only an upper end.
+	Curve   []Point `json:"curve,omitempty"`
+	Slope   float64 `json:"each_further_second,omitempty"`
+	IsRange bool    `json:"range,omitempty"`
+	// Without has the seconds of outage at the assumed length. Decide sets it.
+	Without float64 `json:"seconds_without_work"`
 	// TwoHolders is the chance that the fault causes two holders, or nil.
 	TwoHolders *Estimate `json:"two_holders,omitempty"`
-	// From the length Horizon on, each further second of the fault adds Slope. If the assumed fault is shorter,
-	// AtHorizon is the loss of one that long.
-	Horizon   time.Duration `json:"horizon"`
-	AtHorizon Loss          `json:"at_horizon,omitzero"`
-	Slope     Loss          `json:"slope,omitzero"`
+	releasedCost
 }
 
-// Loss has the seconds of an outage. Slow is only in files of earlier releases.
-type Loss struct {
-	Without float64 `json:"seconds_without_work"`
-	Slow    float64 `json:"seconds_slow,omitempty"`
+// Point has the seconds of outage for a fault of one length.
+type Point struct {
+	Length  time.Duration `json:"length"`
+	Seconds float64       `json:"seconds"`
 }
 
-// withoutAt returns the seconds of outage for a fault of another length than the assumed one. It interpolates
-// between the measured lengths.
-func (c Cost) withoutAt(length, assumed time.Duration) float64 {
-	beyond := (length - c.Horizon).Seconds()
-	atHorizon := c.AtHorizon.Without
-	if assumed >= c.Horizon {
-		atHorizon = c.Without - c.Slope.Without*(assumed-c.Horizon).Seconds()
+// at returns the seconds of outage for a fault of any length.
+func (c Cost) at(length time.Duration) float64 {
+	var last Point
+	for _, p := range c.Curve {
+		if length < p.Length {
+			return last.Seconds + (p.Seconds-last.Seconds)*float64(length-last.Length)/float64(p.Length-last.Length)
+		}
+		last = p
 	}
-	switch {
-	case length == assumed:
-		return c.Without
-	case beyond >= 0:
-		return max(0, atHorizon) + c.Slope.Without*beyond
-	case assumed >= c.Horizon:
-		return atHorizon * length.Seconds() / c.Horizon.Seconds()
-	case length < assumed:
-		return c.Without * length.Seconds() / assumed.Seconds()
+	return last.Seconds + c.Slope*(length-last.Length).Seconds()
+}
+
+// Cost returns the cost of a fault, or nil.
+func (col Column) Cost(fault string) *Cost {
+	if i := slices.IndexFunc(col.Costs, func(c Cost) bool { return c.Fault == fault }); i >= 0 {
+		return &col.Costs[i]
 	}
-	return atHorizon + (atHorizon-c.Without)*beyond/(c.Horizon-assumed).Seconds()
+	return nil
 }
 
 // Estimate is a mean with its 95 % interval. If it never happened, only High is above 0. Minutes have no other interval.
@@ -128,39 +148,31 @@ func sum(all []Estimate) (total Estimate) {
 	return total
 }
 
-// AssumptionOf returns the assumption behind a cost.
-func (y *Year) AssumptionOf(c Cost) Assumption {
-	if i := slices.IndexFunc(y.Assumed, func(a Assumption) bool { return a.Fault == c.Fault }); i >= 0 {
+// AssumptionOf returns the assumption for a fault.
+func (y *Year) AssumptionOf(fault string) Assumption {
+	if i := slices.IndexFunc(y.Assumed, func(a Assumption) bool { return a.Fault == fault }); i >= 0 {
 		return y.Assumed[i]
 	}
-	return Assumption{Fault: c.Fault}
-}
-
-// varied returns the assumption behind a cost, unless changed replaces it.
-func (y *Year) varied(c Cost, changed Assumption) Assumption {
-	if changed.Fault == c.Fault {
-		return changed
-	}
-	return y.AssumptionOf(c)
+	return Assumption{Fault: fault}
 }
 
 // unseen is the bound for minutes that never happened. With 95 % confidence, fewer than 3 in all tries would have cost
 // a lease.
-func (y *Year) unseen(col Column, changed Assumption) (minutes float64) {
+func (y *Year) unseen(col Column) (minutes float64) {
 	faults, tries := 0.0, 0
 	for _, c := range col.Costs {
-		faults += y.varied(c, changed).Rate * float64(c.Times)
+		faults += y.AssumptionOf(c.Fault).Rate * float64(c.Times)
 		tries += c.Tries
 	}
 	return faults * y.TTL.Minutes() * min(1, 3/float64(max(1, tries)))
 }
 
 // overlap returns the minutes in which chance takes a majority of the machines at once. That is too rare to simulate,
-// but matters if a repair takes days. Upgrades take turns.
-func (y *Year) overlap(col Column, changed Assumption) float64 {
+// but matters if a repair takes days. Upgrades take turns, and the machines of a zone count as independent.
+func (y *Year) overlap(col Column) float64 {
 	away := 0.0
 	for _, c := range col.Costs {
-		if a := y.varied(c, changed); a.Kind() != Jump && a.Kind() != Upgrade {
+		if a := y.AssumptionOf(c.Fault); a.Kind() != Jump && a.Kind() != Upgrade {
 			away += a.Rate * a.Length.Seconds() / Length.Seconds()
 		}
 	}
@@ -175,31 +187,92 @@ func (y *Year) overlap(col Column, changed Assumption) float64 {
 	return mathext.RegIncBeta(atLeast, float64(col.Voters-bearable), min(1, away)) * Length.Minutes()
 }
 
-// without returns the minutes of outage. changed replaces the assumption for its fault.
-func (y *Year) without(col Column, changed Assumption) Estimate {
-	seconds := 0.0
+// without returns the minutes of outage.
+func (y *Year) without(col Column) Estimate {
+	var most, least float64
 	for _, c := range col.Costs {
-		a := y.varied(c, changed)
-		seconds += a.Rate * float64(c.Times) * c.withoutAt(a.Length, y.AssumptionOf(c).Length)
+		a := y.AssumptionOf(c.Fault)
+		most += a.Rate * float64(c.Times) * c.at(a.Length) / 60
+		if c.IsRange {
+			c.Slope = 0
+		}
+		least += a.Rate * float64(c.Times) * c.at(a.Length) / 60
 	}
-	minutes := Estimate{Mean: seconds/60 + y.overlap(col, changed)}
-	if seconds == 0 {
-		minutes.High = minutes.Mean + y.unseen(col, changed)
+	overlap := y.overlap(col)
+	minutes := Estimate{Mean: most + overlap}
+	if least < most {
+		minutes.Low = least + overlap
+	}
+	if most == 0 {
+		minutes.High = overlap + y.unseen(col)
 	}
 	return minutes
 }
 
-// addUp sets the sums of a column.
-func (y *Year) addUp(col *Column) {
-	var chances []Estimate
+// byServers counts the faults of servers that cause two holders. It returns nil if one of them was not measured.
+func (y *Year) byServers(col Column) *Estimate {
+	var all []Estimate
 	for _, c := range col.Costs {
-		n := y.AssumptionOf(c).Rate * float64(c.Times)
-		if c.TwoHolders != nil {
-			chances = append(chances, c.TwoHolders.times(n))
+		switch rate := y.AssumptionOf(c.Fault).Rate; {
+		case col.IsReal, rate > 0 && c.TwoHolders == nil:
+			return nil
+		case rate > 0:
+			all = append(all, c.TwoHolders.times(rate*float64(c.Times)))
 		}
 	}
-	col.Without, col.Overlap = y.without(*col, Assumption{}), y.overlap(*col, Assumption{})
-	if !col.IsReal {
-		col.TwoHolders = new(sum(chances))
+	return new(sum(all))
+}
+
+// byPauses counts the double runs of a year, by the model of odds.
+func (y *Year) byPauses(renews bool) (Estimate, error) {
+	a := y.AssumptionOf(Pause.Name)
+	if a.Rate == 0 {
+		return Estimate{}, nil
 	}
+	least, most := max(y.LeastWork, time.Microsecond), max(y.MostWork, time.Microsecond)
+	in := odds.Input{
+		Lock: "single", TTL: y.TTL, Workers: y.Workers, Keys: y.Keys, Rate: fmt.Sprintf("%f/s", y.Jobs), Precision: "10%",
+		Work: duration.Flag(most), Pauses: fmt.Sprintf("%f/year,%s", a.Rate, duration.Flag(a.Length)),
+	}
+	if least < most {
+		in.Work = fmt.Sprintf("uniform,min=%s,max=%s", duration.Flag(least), in.Work)
+	}
+	q, err := in.Question()
+	if err != nil {
+		return Estimate{}, fmt.Errorf("count the pauses: %w", err)
+	}
+	o := odds.NewStudy(q.Model, y.TTL.Seconds(), q.Precision, func(odds.Odds) {}).Odds(y.TTL.Seconds(), renews)
+	return Estimate{o.Double.Value, o.Double.Low, o.Double.High}.times(o.Throughput * Length.Seconds()), nil
+}
+
+// withZones returns all costs of a column. If each machine has a zone of its own, the outage of a zone is a long death.
+func (col Column) withZones() []Cost {
+	dead := col.Cost(Death.Name)
+	if dead == nil || col.Machines > Zones || col.Cost(Zone.Name) != nil {
+		return col.Costs
+	}
+	zone := *dead
+	zone.Fault, zone.Tries = Zone.Name, 0
+	return append(slices.Clip(col.Costs), zone)
+}
+
+// Minutes returns the minutes of outage of a column that has only its costs.
+func (y *Year) Minutes(col Column) float64 {
+	col.Costs = col.withZones()
+	return y.without(col).Mean
+}
+
+// addUp sets the sums of a column.
+func (y *Year) addUp(col *Column) error {
+	col.Costs = col.withZones()
+	for i, c := range col.Costs {
+		col.Costs[i].Without = c.at(y.AssumptionOf(c.Fault).Length)
+	}
+	col.Without, col.Overlap, col.TwoHolders, col.Paused = y.without(*col), y.overlap(*col), y.byServers(*col), 0
+	if col.TwoHolders == nil {
+		return nil
+	}
+	paused, err := y.byPauses(col.Renews)
+	col.TwoHolders, col.Paused = new(sum([]Estimate{*col.TwoHolders, paused})), paused.Mean
+	return err
 }

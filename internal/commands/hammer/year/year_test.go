@@ -2,6 +2,7 @@ package year
 
 import (
 	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,7 +31,7 @@ func TestAssume(t *testing.T) {
 		"death=1h": "did you mean deaths", "deaths": "expected a rate, a length", "deaths=2": "expected a rate, a length",
 		"deaths=2/m": "the units are", "deaths=-1/year": "expected a rate like", "deaths=-1s": "expected a rate, a length",
 		"deaths=1h,2h": "expected a rate, a length", "deaths=NaN/year": "expected a rate like", "deaths=0/moon": "the units are",
-		"deaths=1/h": "overlap", "hangs=1s": "hangs is given twice", "jobs=0/s": "expected a rate like",
+		"pauses=1/day": "expected a rate and a length", "pauses=10s": "expected a rate and a length", "deaths=1/h": "overlap", "hangs=1s": "hangs is given twice", "jobs=0/s": "expected a rate like",
 		"deaths=0,5h": "write deaths=0.5h. For a rate and a length, write deaths=0/year,5h", "deaths=2,15m": "ambiguous", "deaths=1h,": "expected a rate, a length",
 	} {
 		if _, _, err := Assume([]string{"hangs=0", text}); err == nil || !strings.Contains(err.Error(), says) {
@@ -81,53 +82,82 @@ func TestReadBudget(t *testing.T) {
 
 // twoLocks has one that is down during a death, and one that is back after 30 s.
 func twoLocks(budget time.Duration) *Year {
-	column := func(name string, machines int, without, slope, low, high float64) Column {
+	column := func(name string, machines int, slope, low, high float64) Column {
 		return Column{Name: name, Machines: machines, Costs: []Cost{{
-			Fault: Death.Name, Times: 1, Tries: 10, Horizon: 30 * time.Second, Loss: Loss{Without: without}, Slope: Loss{Without: slope},
-			TwoHolders: &Estimate{(low + high) / 2, low, high},
+			Fault: Death.Name, Times: 1, Tries: 10, Curve: []Point{{30 * time.Second, 30}}, Slope: slope, TwoHolders: &Estimate{(low + high) / 2, low, high},
 		}}}
 	}
 	return &Year{
 		TTL: time.Second, Budget: budget, Assumed: []Assumption{{Fault: Death.Name, Rate: 2, Length: 10 * time.Minute}},
-		Columns: []Column{column("three", 3, 30, 0, 0.1, 0.2), column("one", 1, 600, 1, 0.3, 0.4)},
+		Columns: []Column{column("three", 3, 0, 0.1, 0.2), column("one", 1, 1, 0.3, 0.4)},
 	}
 }
 
-func TestDecide(t *testing.T) {
+func decided(t *testing.T, y *Year) *Year {
+	t.Helper()
+	if err := y.Decide(); err != nil {
+		t.Fatal(err)
+	}
+	return y
+}
+
+func TestTheRule(t *testing.T) {
+	addCure := func(y *Year) {
+		cured := Column{Name: "cured", Machines: 3, Cure: &Cure{}, Costs: []Cost{y.Columns[0].Costs[0]}}
+		cured.Costs[0].Curve = []Point{{time.Second, 1}}
+		y.Columns = slices.Insert(y.Columns, 1, cured)
+	}
 	for name, x := range map[string]struct {
-		budget             time.Duration
-		change             func(*Year)
-		take, then, safest string
-		length             time.Duration
-		rate               float64
+		budget time.Duration
+		change func(*Year)
+		take   string
 	}{
-		"the fewest machines": {40 * time.Minute, func(*Year) {}, "one", "three", "three", 20 * time.Minute, 2},
-		"a shorter repair":    {10 * time.Minute, func(*Year) {}, "three", "one", "three", 5 * time.Minute, 2},
-		"none fits":           {30 * time.Second, func(*Year) {}, "", "three", "three", 10 * time.Minute, 1},
-		"a lock with a bug":   {time.Hour, func(y *Year) { y.Columns[1].IsSuspect = true }, "three", "", "", 10 * time.Minute, 120},
-		"one without a year":  {time.Hour, func(y *Year) { y.Columns[1].Unmeasured = "no" }, "three", "", "", 10 * time.Minute, 120},
-		"a tie": {40 * time.Minute, func(y *Year) {
-			twin := y.Columns[0]
-			twin.Name = "twin"
-			y.Columns = append(y.Columns, twin)
-		}, "one", "three", "three twin", 20 * time.Minute, 2},
-		"intervals that touch": {40 * time.Minute, func(y *Year) { y.Columns[0].Costs[0].TwoHolders.High = 0.3 }, "one", "three", "", 20 * time.Minute, 2},
+		"the fewest machines":      {time.Hour, func(*Year) {}, "one"},
+		"the fewest that fit":      {10 * time.Minute, func(*Year) {}, "three"},
+		"none fits":                {30 * time.Second, func(*Year) {}, ""},
+		"a lock with a bug":        {time.Hour, func(y *Year) { y.Columns[1].IsSuspect = true }, "three"},
+		"one without a year":       {time.Hour, func(y *Year) { y.Columns[1].Unmeasured = "no" }, "three"},
+		"the upper end of a range": {10 * time.Minute, func(y *Year) { y.Columns[1].Costs[0].IsRange = true }, "three"},
+		"a zone is a long death": {time.Hour, func(y *Year) {
+			y.Assumed = append(y.Assumed, Assumption{Fault: Zone.Name, Rate: 0.5, Length: 2 * time.Hour})
+		}, "three"},
+		"no cure that is not needed":     {10 * time.Minute, addCure, "three"},
+		"a cure that is needed":          {30 * time.Second, addCure, "cured"},
+		"no guard":                       {time.Hour, func(y *Year) { y.IsUnguarded = true }, "three"},
+		"no guard, intervals that touch": {time.Hour, func(y *Year) { y.IsUnguarded, y.Columns[0].Costs[0].TwoHolders.High = true, 0.3 }, "one"},
+		"no guard, the safer one misses the budget": {5 * time.Minute, func(y *Year) {
+			y.IsUnguarded, y.Columns[0].Costs[0].Slope, y.Columns[1].Costs[0].Slope = true, 1, 0
+		}, "one"},
+		"no guard, the table": {time.Hour, func(y *Year) {
+			y.IsUnguarded, y.Columns[0].IsReal, y.Columns[0].Broken, y.Columns[1].Broken = true, true, 2, 3
+		}, "three"},
 	} {
 		y := twoLocks(x.budget)
 		x.change(y)
-		y.Decide()
-		isNear := func(a, b float64) bool { return math.Abs(a/b-1) < 0.02 }
-		if c := y.Nearest; y.Take != x.take || strings.Join(y.Safest, " ") != x.safest || c.Take != x.then || !isNear(c.Rate, x.rate) || !isNear(c.Length.Seconds(), x.length.Seconds()) {
-			t.Errorf("%s: take %q, safest %q, nearest %+v", name, y.Take, y.Safest, *c)
+		if got := decided(t, y).Take; got != x.take {
+			t.Errorf("%s: take %q, expected %q", name, got, x.take)
+		}
+	}
+}
+
+func TestTheChoiceFlipsAtTheNearestValues(t *testing.T) {
+	for budget, length := range map[time.Duration]time.Duration{40 * time.Minute: 21 * time.Minute, 10 * time.Minute: 5 * time.Minute} {
+		y := decided(t, twoLocks(budget))
+		changed := twoLocks(budget)
+		changed.Assumed[0] = y.Nearest.Assumption
+		if take := decided(t, changed).Take; y.Nearest.Length != length || take != y.Nearest.Take || take == y.Take {
+			t.Errorf("a budget of %s: take %q, and %q with %+v", budget, y.Take, take, y.Nearest)
+		}
+		if take := decided(t, twoLocks(y.NearestBudget.Budget)).Take; take != y.NearestBudget.Take || take == y.Take {
+			t.Errorf("a budget of %s: take %q, and %q with %+v", budget, y.Take, take, y.NearestBudget)
 		}
 	}
 }
 
 func TestWhatNeverHappenedIsNoZero(t *testing.T) {
 	y := twoLocks(0)
-	y.Columns[0].Costs[0].Without = 0
-	y.Decide()
-	if got := y.Columns[0].Without; got.Mean != 0 || got.High == 0 || y.Take != "" {
+	y.Columns[0].Costs[0].Curve = nil
+	if got := decided(t, y).Columns[0].Without; got.Mean != 0 || got.High == 0 || y.Take != "" {
 		t.Errorf("%+v fits a budget of 0: %q", got, y.Take)
 	}
 }
@@ -135,20 +165,19 @@ func TestWhatNeverHappenedIsNoZero(t *testing.T) {
 func TestLongRepairsOverlap(t *testing.T) {
 	y := twoLocks(time.Hour)
 	y.Assumed[0].Length, y.Columns[0].Voters = 168*time.Hour, 3
-	y.Columns[1].IsSuspect = true
-	y.Decide()
 	away := 2 * 168 / Length.Hours()
 	want := (3*away*away*(1-away)+away*away*away)*Length.Minutes() + 1
-	if got := y.Columns[0].Without.Mean; math.Abs(got-want) > 0.01 || y.Take != "" {
+	if got := decided(t, y).Columns[0].Without.Mean; math.Abs(got-want) > 0.01 || y.Take != "" {
 		t.Errorf("%.1f minutes, expected %.1f; take %q", got, want, y.Take)
 	}
 }
 
-// A bound is no fixed cost: it shrinks with the rate, as the minutes of another lock do.
-func TestABoundFollowsTheRate(t *testing.T) {
+// One pause in 500 meets a holder, and a rival then comes for certain.
+func TestPausesAddTwoHolders(t *testing.T) {
 	y := twoLocks(time.Hour)
-	y.Columns[0].Costs[0].Without, y.Columns[1].Machines, y.Columns[1].Costs[0].Without, y.Columns[1].Costs[0].Slope = 0, 3, 1, Loss{}
-	if y.Decide(); y.Take != "three" || y.Nearest != nil && !y.Nearest.IsLength {
-		t.Errorf("take %q, nearest %+v", y.Take, y.Nearest)
+	y.Workers, y.Keys, y.Jobs, y.LeastWork, y.MostWork = 8, 1, 1, 2*time.Millisecond, 2*time.Millisecond
+	y.Assumed = append(y.Assumed, Assumption{Fault: Pause.Name, Rate: 1000, Length: time.Minute})
+	if col := decided(t, y).Columns[0]; math.Abs(col.Paused-2) > 0.3 || math.Abs(col.TwoHolders.Mean-col.Paused-0.3) > 1e-9 {
+		t.Errorf("%+v, of which %g by pauses, expected 2", col.TwoHolders, col.Paused)
 	}
 }

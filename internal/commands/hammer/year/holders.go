@@ -1,0 +1,258 @@
+package year
+
+import (
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/checker/outage"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/report/stats"
+)
+
+// This file measures the chance of two holders. A few workers on one busy key show which holds a fault exposes, and how
+// many follow while two masters live. The user's rate of jobs and the chance of a rival then scale both.
+
+// moment is a time in the run of a seed.
+type moment struct {
+	seed   int64
+	at     time.Duration
+	holder string // or ""
+}
+
+// calm is what the workers do without faults. A hold is exposed if a rival asks before it ends, or with votes, if it
+// has a bare majority.
+type calm struct {
+	exposed             []moment // the starts
+	lengths             []time.Duration
+	total, held, inRisk time.Duration
+	holds               int
+}
+
+func (c *calm) add(seed int64, r *facts.Run, seen outage.Period) {
+	c.total += seen.Length()
+	for _, g := range r.Grants {
+		hold := outage.Period{From: g.Got(), To: releaseOf(r, g)}
+		if seen.From <= hold.From && hold.From < seen.To {
+			c.holds++
+		}
+		c.held += hold.Within(seen).Length()
+		hold.To = max(hold.From, exposedUntil(r, g, hold.To))
+		if p := hold.Within(seen); p.Length() > 0 {
+			c.exposed, c.lengths = append(c.exposed, moment{seed, p.From, g.Host}), append(c.lengths, p.Length())
+			c.inRisk += p.Length()
+		}
+	}
+}
+
+func releaseOf(r *facts.Run, g *facts.Grant) time.Duration {
+	if len(g.Releases) == 0 {
+		return r.End().T
+	}
+	return g.Releases[0].Call.T
+}
+
+func exposedUntil(r *facts.Run, g *facts.Grant, end time.Duration) (until time.Duration) {
+	if r.Quorum() > 1 && g.Servers() == r.Quorum() {
+		return end
+	}
+	for _, o := range r.Locks[0].Acquires {
+		if isRival := o.Call.Host != g.Host && o.Call.T < end; isRival && o.Ret != nil && r.Quorum() <= 1 {
+			until = max(until, min(o.Ret.T, end))
+		}
+	}
+	return until
+}
+
+// at returns the moment after a share of the exposed time.
+func (c *calm) at(share float64) moment {
+	left, i := time.Duration(share*float64(c.inRisk)), 0
+	for ; left > c.lengths[i]; i++ {
+		left -= c.lengths[i]
+	}
+	m := c.exposed[i]
+	m.at += left
+	return m
+}
+
+// exposure returns the share of the exposed time. Its interval follows from the number of holds.
+func (c *calm) exposure() Estimate {
+	n := len(c.exposed)
+	holds := stats.NewRate(n, max(n, c.holds))
+	if n == 0 {
+		return Estimate{High: holds.High * c.held.Seconds() / c.total.Seconds()}
+	}
+	share := c.inRisk.Seconds() / c.total.Seconds()
+	each := share * float64(holds.Of) / float64(n)
+	return Estimate{share, each * holds.Low, each * holds.High}
+}
+
+// watchCalm runs the workers without faults. Each run is short, because each try repeats its beginning.
+func (l *Lab) watchCalm(each Each) (*calm, error) {
+	const holds = 12 // of a run
+	seen := outage.Period{From: l.warmUp(), To: l.warmUp() + holds*l.pace()}
+	runs := make([]*facts.Run, 12)
+	seed := func(i int) int64 { return l.Seed<<20 + int64(i) }
+	err := each(len(runs), func(i int) (err error) {
+		end := seen.To + l.work()
+		runs[i], err = l.play(seed(i), window{settled: facts.Forever, last: end, deadline: end + l.work() + time.Second})
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	c := new(calm)
+	for i, r := range runs {
+		c.add(seed(i), r, seen)
+	}
+	if c.holds == 0 {
+		return nil, errors.New("no worker got the lock, even without a fault")
+	}
+	return c, nil
+}
+
+// load is the share of the time in which each key is held.
+func (l *Lab) load() float64 {
+	return float64(l.Scenario.Hosts) / float64(l.Keys) * float64(l.meanWork()) / float64(l.turn())
+}
+
+// meetings returns the mean number of holders, times the chance that a rival wants the key of one of them. In a queue
+// with random arrivals, that chance is the load that the other workers cause.
+func (l *Lab) meetings(load float64) float64 {
+	return float64(l.Keys) * load * load * (1 - 1/float64(l.Scenario.Hosts))
+}
+
+// search looks for two holders among the faults of one role: at exposed moments, or in the holds after the strike.
+type search struct {
+	*role
+	isLater bool
+	tries   []*attempt
+}
+
+type attempt struct {
+	try
+	broken int // holds
+}
+
+func (s *search) count() (tries, holds int) {
+	for _, a := range s.tries {
+		tries, holds = tries+min(1, a.broken), holds+a.broken
+	}
+	return tries, holds
+}
+
+// draw spreads some tries evenly over the exposed time. An offset from 0 to 1 tells them from earlier ones.
+func (s *search) draw(l *Lab, c *calm, n int, offset float64) (added []func() error) {
+	for i := 0; i < n && (s.isLater || c.inRisk > 0); i++ {
+		number := len(s.tries)
+		a := &attempt{try: try{s.Kind(), s.Length, s.first + number%s.machines, scenario.HostName(number % l.Scenario.Hosts), moment{}}}
+		a.moment = moment{seed: l.Seed<<20 + 1<<10 + int64(number), at: l.warmUp() + time.Duration(number)*379*time.Millisecond%time.Second}
+		if !s.isLater {
+			a.moment = c.at((float64(i) + offset) / float64(n))
+		}
+		s.tries, added = append(s.tries, a), append(added, func() error { return l.look(a, s.isLater) })
+	}
+	return added
+}
+
+// look counts the holds that had company. That includes a holder who skips its write, because a fault has left it too
+// little of its lease: work that no guard can protect would have run twice.
+func (l *Lab) look(a *attempt, isLater bool) error {
+	const twoMasters = 2 * time.Minute // enough to see them break the lock
+	if a.fault != Jump {
+		a.length = min(a.length, l.failover()+l.recovery()+twoMasters)
+	}
+	w := l.windowOf(a.try)
+	switch {
+	case !isLater:
+		w.last, w.deadline = a.at+l.work(), a.at+l.work()+time.Second
+	case a.fault == Split && l.failover() > 0:
+		w.settled = endOf(w.faults) + l.Lock.Timers().Demotion()
+		w.last = w.settled
+	case a.fault == Upgrade && len(w.faults) > 1: // the old master is a replica when it stops
+		w.faults, w.last = w.faults[:1], w.settled
+	}
+	r, err := l.play(a.seed, w)
+	if err != nil {
+		return err
+	}
+	for i, g := range r.Grants {
+		end := releaseOf(r, g)
+		if l.mayOverrun() {
+			end = min(end, g.Got()+g.Ret().Validity)
+		}
+		if i+1 < len(r.Grants) && r.Grants[i+1].Got() < end && (g.Got() > a.at) == isLater {
+			a.broken++
+		}
+	}
+	return nil
+}
+
+// countHolders gives each cost its chance of two holders. The tries of the roles show where later holds may break.
+func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
+	const leastLoad = 0.3 // of the key, so that rivals are common
+	workers := min(l.Scenario.Hosts, fewWorkers)
+	load := max(leastLoad, l.load())
+	busy, slower := l.with(workers, 1, time.Duration(max(0, float64(workers)/load-1)*float64(l.meanWork())))
+	c, err := busy.watchCalm(each)
+	if err != nil {
+		return err
+	}
+	scale := l.meetings(min(1, l.load())) / busy.meetings(c.held.Seconds()/c.total.Seconds())
+	var searches []*search
+	var tries []func() error
+	for _, x := range all {
+		s := &search{role: x}
+		inAYear := x.Rate * float64(l.times(x.Assumption)) * x.share * scale * c.exposure().High
+		searches, tries = append(searches, s), append(tries, s.draw(busy, c, min(2+int(30*inAYear), 12), 0.5)...)
+		if slices.ContainsFunc(x.sampleFor(x.Length).tries, func(o *outcome) bool { return o.mayBreak }) {
+			s := &search{role: x, isLater: true}
+			searches, tries = append(searches, s), append(tries, s.draw(busy, c, 2, 0)...)
+		}
+	}
+	for _, offset := range []float64{0.2, 0.7, 0} {
+		if err := each(len(tries), func(i int) error { return tries[i]() }); err != nil {
+			return err
+		}
+		tries = nil
+		for _, s := range searches {
+			const enoughHolds, enoughTries = 12, 16
+			_, holds := s.count()
+			if isRough := holds > 0 || s.isLater && s.Kind() == Upgrade; isRough && holds < enoughHolds && len(s.tries) < enoughTries && offset > 0 {
+				tries = append(tries, s.draw(busy, c, 2*len(s.tries), offset)...)
+			}
+		}
+	}
+	for i := range col.Costs {
+		var chances []Estimate
+		for _, s := range searches {
+			if s.Fault == col.Costs[i].Fault {
+				chances = append(chances, l.chanceIn(s, c, scale, slower).times(s.share))
+			}
+		}
+		col.Costs[i].TwoHolders = new(sum(chances))
+	}
+	return nil
+}
+
+// chanceIn scales the holds that broke on the busy key, and returns the chance of at least one.
+func (l *Lab) chanceIn(s *search, c *calm, scale, slower float64) Estimate {
+	broken, holds := s.count()
+	n := max(1, len(s.tries))
+	rate, keys := stats.NewRate(broken, n), float64(l.Keys)
+	if !s.isLater {
+		e, chance := c.exposure(), func(onAKey float64) float64 { return 1 - math.Pow(1-min(1, scale*onAKey/keys), keys) }
+		return Estimate{chance(e.Mean * float64(broken) / float64(n)), chance(e.Low * rate.Low), chance(e.High * rate.High)}
+	}
+	if s.Kind() == Split { // one worker is on the other side, however many there are
+		scale *= float64(min(l.Scenario.Hosts, fewWorkers)) / float64(l.Scenario.Hosts)
+	}
+	if broken == 0 && l.failover() == 0 { // a late reply must leave less of the lease than a job takes
+		rate.High = min(rate.High, 2*l.work().Seconds()/l.ttl().Seconds())
+	}
+	scale *= 1 + slower*float64(holds-broken)/float64(max(1, broken)) // shorter holds fit more often into the same time
+	chance := func(share float64) float64 { return -math.Expm1(-scale * share) }
+	return Estimate{chance(float64(broken) / float64(n)), chance(rate.Low), chance(rate.High)}
+}

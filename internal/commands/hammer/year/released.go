@@ -1,0 +1,35 @@
+package year
+
+import "time"
+
+// This file has the fields that only years of 0.10.0 and earlier have. Their sums are saved, and their costs have no curve.
+
+type releasedYear struct {
+	Odds   string   `json:"odds,omitempty"`
+	Safest []string `json:"safest,omitempty"`
+}
+
+type releasedColumn struct {
+	IsRecipe bool     `json:"recipe,omitempty"`
+	Jobs     float64  `json:"jobs_per_second,omitempty"`
+	Command  string   `json:"command,omitempty"`
+	Slow     Estimate `json:"minutes_slow,omitzero"`
+}
+
+type releasedCost struct {
+	Slow      float64            `json:"seconds_slow,omitempty"`
+	Horizon   time.Duration      `json:"horizon,omitempty"`
+	AtHorizon map[string]float64 `json:"at_horizon,omitempty"`
+	Growth    map[string]float64 `json:"slope,omitempty"`
+}
+
+// IsReleased reports whether an earlier release has saved the year.
+func (y *Year) IsReleased() bool { return y.Odds != "" }
+
+// Cured returns the cure of a column, or nil. The only one of an earlier release was the recipe.
+func (col Column) Cured() *Cure {
+	if col.IsRecipe {
+		return &Cure{Client: "redsync", Settings: "our recipe, docs/redsync.md"}
+	}
+	return col.Cure
+}
