@@ -79,24 +79,25 @@ func (c *Call) finish(dir string, why error) (done bool, err error) {
 // saveCounts saves the result so far, so that a call that is killed leaves one.
 func (c *Call) saveCounts(dir string) error {
 	c.result.Unfinished = "it has not ended"
-	return c.saveAs(dir, File, "json")
+	return c.saveJSON(dir)
 }
 
 func (c *Call) save(dir string) error {
 	unsaved := c.result.SavePicture(dir)
-	if err := errors.Join(c.saveAs(dir, File, "json"), unsaved); err != nil {
+	if err := errors.Join(c.saveJSON(dir), unsaved); err != nil {
 		return err
 	}
-	if err := c.saveAs(dir, Page, "html"); err != nil {
+	var text bytes.Buffer
+	if err := answer.Page(c.result, dir).HTML(&text); err != nil {
 		return err
 	}
-	return results.SaveBytes(dir, tally.Plots, []byte(answer.Figure(c.result)))
+	return errors.Join(results.SaveBytes(dir, Page, text.Bytes()), results.SaveBytes(dir, tally.Plots, []byte(answer.Figure(c.result))))
 }
 
-func (c *Call) saveAs(dir, file, format string) error {
+func (c *Call) saveJSON(dir string) error {
 	var text bytes.Buffer
-	if err := c.Write(&text, format, dir, 0); err != nil {
+	if err := c.Write(&text, "json", dir, 0); err != nil {
 		return err
 	}
-	return results.SaveBytes(dir, file, text.Bytes())
+	return results.SaveBytes(dir, File, text.Bytes())
 }

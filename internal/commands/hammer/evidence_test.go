@@ -56,6 +56,20 @@ func sectionOf(page, id string) string {
 	return section
 }
 
+func TestAFailedPageOpensWithItsBug(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	o := options(0, "pause", "single-bare-del")
+	o.Guards = []string{"none"}
+	c, dir := simulated(t, o, nil)
+	opening, _, _ := strings.Cut(written(t, c, "html", dir), "<table")
+	for _, part := range []string{"the bug foreign-release</h", ">foreign-release</text>", " replay " + dir} {
+		if !strings.Contains(opening, part) || strings.Contains(opening, "<details") {
+			t.Errorf("the first screen lacks %q, or has a fold", part)
+		}
+	}
+}
+
 func TestPorcupinesPictureHasEachLock(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
@@ -64,7 +78,7 @@ func TestPorcupinesPictureHasEachLock(t *testing.T) {
 		calls int
 	}{
 		"pause":        {"Porcupine confirms two holders with each lock", 4},
-		"restart":      {"Porcupine confirms two holders with one Redis<", 2},
+		"restart":      {"Porcupine confirms two holders with one Redis:", 2},
 		"holder-crash": {},
 	} {
 		o := options(0, faults, "single", "redlock:hardened")
@@ -74,8 +88,11 @@ func TestPorcupinesPictureHasEachLock(t *testing.T) {
 		if n := strings.Count(string(picture), `"locks at `); n != want.calls {
 			t.Errorf("%s: %d workers lock, expected %d", faults, n, want.calls)
 		}
-		page := written(t, c, "html", dir)
-		if !strings.Contains(page, want.says) || strings.Contains(page, `href="./porcupine.html"`) != (want.calls > 0) {
+		if strings.Contains(written(t, c, "html", dir), `href="./`) {
+			t.Errorf("%s: a page that leaves the folder links to a file in it", faults)
+		}
+		saved, _ := os.ReadFile(filepath.Join(dir, Page))
+		if page := string(saved); !strings.Contains(page, want.says) || strings.Contains(page, `href="./porcupine.html"`) != (want.calls > 0) {
 			t.Errorf("%s: the page lacks %q, or its link is wrong", faults, want.says)
 		}
 	}

@@ -212,7 +212,9 @@ func (c *Call) Write(w io.Writer, format, dir string, columns int) error {
 		return json.NewEncoder(w).Encode(c.result)
 	case "html":
 		c.result.AddExhibits(cmp.Or(c.Dir, dir))
-		return answer.Page(c.result, cmp.Or(c.Dir, dir)).HTML(w)
+		page := answer.Page(c.result, cmp.Or(c.Dir, dir))
+		page.IsAlone = true
+		return page.HTML(w)
 	case "terminal", "verbose":
 		return answer.Of(c.result, filepath.Join(dir, Page)).Write(w, format, min(cmp.Or(columns, widest), widest))
 	}

@@ -17,6 +17,8 @@ type Document struct {
 	Blocks []Block
 	// CSS has the classes that its figures need.
 	CSS string
+	// IsAlone is set if the page does not lie beside the files to which it would link.
+	IsAlone bool
 }
 
 // Write writes the format terminal, verbose, comment, markdown or html. width is that of Terminal.
@@ -150,7 +152,8 @@ type Details struct {
 	From        Depth
 	Summary, ID string
 	Blocks      []Block
-	// IsFolded is set if a page hides the blocks until the reader asks for them.
+	// IsFolded is set if a page hides the blocks until the reader asks for them. A print leaves them out, unless From
+	// is Comment or the reader has opened them.
 	IsFolded bool
 	// IsTight is set if a terminal leaves no empty line between the blocks.
 	IsTight bool

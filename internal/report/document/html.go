@@ -31,14 +31,16 @@ const shell = `<!doctype html>
 
 // HTML writes one file that needs no other file and no script.
 func (d Document) HTML(w io.Writer) error {
-	_, err := fmt.Fprintf(w, shell, safe(d.Title), BaseCSS+BlockCSS+d.CSS, Fragment(d.Blocks...))
+	_, err := fmt.Fprintf(w, shell, safe(d.Title), BaseCSS+BlockCSS+d.CSS, fragment(d.Blocks, d.IsAlone))
 	return err
 }
 
 // Fragment returns blocks for a page that includes BaseCSS and BlockCSS.
-func Fragment(blocks ...Block) string {
+func Fragment(blocks ...Block) string { return fragment(blocks, false) }
+
+func fragment(blocks []Block, isAlone bool) string {
 	blocks = shown(blocks, Page)
-	p := &page{targets: map[string]bool{}, linked: map[string]bool{}}
+	p := &page{targets: map[string]bool{}, linked: map[string]bool{}, isAlone: isAlone}
 	p.findTargets(blocks)
 	p.blocks(blocks, 2)
 	return `<div class="doc">` + p.String() + "</div>\n"
@@ -48,6 +50,7 @@ func Fragment(blocks ...Block) string {
 type page struct {
 	strings.Builder
 	targets, linked map[string]bool
+	isAlone         bool
 }
 
 func (p *page) findTargets(all []Block) {
@@ -78,7 +81,7 @@ func element(name, class, content string) string {
 
 // link gives the first link to an ID an anchor, to which the reader returns from there.
 func (p *page) link(id, content string) string {
-	if strings.HasPrefix(id, "./") {
+	if strings.HasPrefix(id, "./") && !p.isAlone {
 		return `<a href="` + safe((&url.URL{Path: id}).EscapedPath()) + `">` + content + "</a>"
 	}
 	if !p.targets[id] {
@@ -209,8 +212,12 @@ func (p *page) details(d Details, level int) {
 	if d.Class != "" {
 		attributes += ` class="` + safe(d.Class) + `"`
 	}
+	fold := "<details>"
+	if d.From == Comment {
+		fold = `<details class="printed">`
+	}
 	if d.IsFolded { // a link opens them, because its target lies inside
-		p.WriteString("<details>" + element("summary", "", safe(d.Summary)) + "<section" + attributes + ">\n")
+		p.WriteString(fold + element("summary", "", safe(d.Summary)) + "<section" + attributes + ">\n")
 	} else {
 		p.WriteString("<section" + attributes + ">" + element(fmt.Sprint("h", level), "", safe(d.Summary)) + "\n")
 	}

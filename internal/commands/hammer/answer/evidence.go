@@ -43,6 +43,25 @@ func (t table) evidence(dir string) []document.Block {
 	return append(all, t.bugs(dir, true)...)
 }
 
+// tries counts the staged faults that gave each lock to two workers.
+func (t table) tries() []document.Block {
+	var lines []line
+	for _, k := range t.r.Kinds() {
+		lines = append(lines, t.line(0, k.Noun, func(l *tally.Lock) cell {
+			if !l.Applies(k) {
+				return cell{Text: notApplicable}
+			}
+			tries := l.Cell(k).Where(func(x tally.Try) bool { return x.SeeksTwoHolders() && x.Outcome != tally.Untested })
+			return cell{Text: fmt.Sprintf("%d of %d", tries.With(tally.Broke).N(), tries.N())}
+		}))
+	}
+	if lines == nil || !t.r.HasTries() {
+		return nil
+	}
+	return append(one(t.grid("Tries with two holders", lines)),
+		aside("These counts rank no lock, and are no rates for production: each staged fault strikes at the worst moment that we know.")...)
+}
+
 // bugs has a section for each bug of a client that the test accepts, or for each other one.
 func (t table) bugs(dir string, isAccepted bool) (all []document.Block) {
 	for _, l := range t.locks {
@@ -51,9 +70,12 @@ func (t table) bugs(dir string, isAccepted bool) (all []document.Block) {
 				continue
 			}
 			w, saved := witness{t, l, dir}, l.Evidence(m.Name)
-			e := cmp.Or(saved.Shrunk, m.Exhibit, &tally.Exhibit{Story: m.Words + "."})
-			blocks := slices.Concat(w.told("", *e, cmp.Or(saved.File, saved.Run, m.Run)), w.repeat(nil))
-			all = append(all, document.Details{Summary: l.Name + ", the bug " + m.Name, IsFolded: isAccepted, Class: "bug", Blocks: blocks})
+			e, about := cmp.Or(m.Exhibit, &tally.Exhibit{Story: m.Words + "."}), ""
+			if saved.Shrunk != nil && saved.Fewest != nil {
+				e, about = saved.Shrunk, "chaos has shrunk the round to "+plural.Count(*saved.Fewest, "fault")+", and the bug is still there."
+			}
+			blocks := w.told(about, *e, cmp.Or(saved.File, saved.Run, m.Run))
+			all = append(all, document.Details{Summary: l.Name + ", the bug " + m.Name, IsFolded: isAccepted, Class: "panel", Blocks: blocks})
 		}
 	}
 	return all
@@ -90,9 +112,7 @@ func (w witness) onTries(k *plan.Kind) string {
 	tries, words := w.lock.Cell(k), k.About
 	if worst := tries.Worst(); worst != tally.Untested {
 		counted := tries.Deciding(worst)
-		if milder := counted.N() - counted.With(worst).N() - counted.With(tally.Untested).N(); milder > 0 {
-			words += fmt.Sprintf(" %d of %d tries had a milder outcome.", milder, counted.N())
-		}
+		words += fmt.Sprintf(" %d of %s had this outcome.", counted.With(worst).N(), plural.Either(counted.N(), "try", "tries"))
 		if n := tries.With(tally.Untested).N(); n > 0 {
 			words += fmt.Sprintf(" %s no evidence: %s.", plural.Either(n, "try gives", "tries give"), tries.Explain())
 		}
@@ -138,6 +158,9 @@ func (w witness) ofGuard(row *tally.Row) []document.Block {
 		answer = "gave no answer"
 	}
 	about := fmt.Sprintf("%d of %d writes were wrong. Porcupine checked the reads and writes, and %s.", row.WrongWrites, row.Added, answer)
+	if w.r.Settings.IsCounter() {
+		about = fmt.Sprintf("The counter lacks %d of %d updates. ", row.Lost, row.Added) + about
+	}
 	if row.Guarded {
 		about += fmt.Sprintf(" The guard refused %d reads and writes.", row.Refused)
 	}

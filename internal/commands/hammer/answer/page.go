@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"fmt"
 	"html"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -27,30 +28,32 @@ var pageCSS string
 func Page(r *tally.Result, dir string) document.Document {
 	t := tableOf(r)
 	d := t.decision()
-	pictures := slices.Concat(
-		panel("panel", "What does a year cost?", t.yearChart(), document.Paragraphs(document.Usual, d.onYear)),
-		t.bestPicture(document.Paragraphs(document.Usual, d.onLock)),
-	)
-	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.legend()), t.linkToPorcupine())
+	bugs := t.bugs(dir, false)
+	pictures := slices.Concat(bugs, t.bestPicture(d.onLock, bugs != nil),
+		panel("panel", "What does a year cost?", t.yearChart(), document.Paragraphs(document.Usual, d.onYear)))
+	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.legend()), t.linkToPorcupine(dir))
 	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + drawing.CalmCSS + pageCSS, Blocks: slices.Concat(
 		aside(heading(r)),
 		d.failures,
 		d.warnings,
-		t.bugs(dir, false),
 		panel("opening", "", panel("story", "", pictures), panel("breaks", "", breaks)),
 		d.accepted,
-		t.remarks(""),
+		t.remarks(filepath.Join(dir, tally.Page)),
 		t.yearTermsOrFold(),
+		folded(document.Comment, "The tries behind the table", t.tries()),
 		folded(document.Page, "The whole test", t.plots()),
 		folded(document.Page, "The evidence for each cell", t.evidence(dir)),
 		t.appendix(),
-		folded(document.Page, "How this was measured", aside(t.method()...)),
+		folded(document.Comment, "How this was measured", aside(t.method()...)),
 		one(document.Code{Label: "repeat", Text: r.Command}),
 	)}
 }
 
-func (t table) linkToPorcupine() []document.Block {
-	return one(document.Paragraph{Text: t.onPicture(), Link: "./" + t.r.PictureFile()})
+func (t table) linkToPorcupine(dir string) []document.Block {
+	if t.onPicture() == "" {
+		return nil
+	}
+	return one(document.Paragraph{Text: t.onPicture() + ": " + filepath.Join(dir, t.r.PictureFile()), Link: "./" + t.r.PictureFile()})
 }
 
 func panel(class, heading string, blocks ...[]document.Block) []document.Block {
@@ -72,7 +75,7 @@ func (t table) yearTermsOrFold() []document.Block {
 	if !hasCosts(t.r.Year) {
 		return t.yearTerms()
 	}
-	return folded(document.Page, "The year in numbers, and what it assumes", t.yearTable(), t.yearTerms())
+	return folded(document.Comment, "The year in numbers, and what it assumes", t.yearTable(), t.yearTerms())
 }
 
 // title is the answer in one line.
@@ -118,8 +121,13 @@ func (t table) worstFailure() string {
 	return "the work did not recover"
 }
 
-// bestPicture shows the incident that matters most, or else the whole test of the first lock.
-func (t table) bestPicture(conclusion []document.Block) []document.Block {
+// bestPicture shows the incident that matters most, or else the whole test of the first lock. Beside the picture of a
+// bug, it has only the words on the lock.
+func (t table) bestPicture(onLock string, hasBug bool) []document.Block {
+	conclusion := document.Paragraphs(document.Usual, onLock)
+	if hasBug {
+		return panel("panel", "", conclusion)
+	}
 	var all []candidate
 	for _, l := range t.locks {
 		for _, row := range l.Rows {
@@ -138,7 +146,7 @@ func (t table) bestPicture(conclusion []document.Block) []document.Block {
 	}
 	figure := timeline(t.r, best.Exhibit)
 	figure.Caption = joined(nameOf(best.row)+": "+best.Story, figure.Caption)
-	return panel("panel", question, one(figure), conclusion)
+	return panel("panel", question, conclusion, one(figure))
 }
 
 // candidate is an incident that the first screen could show.
@@ -184,6 +192,9 @@ func (t table) yearChart() []document.Block {
 		caption += ", such as " + withLength(a) + " a year"
 	}
 	caption += "."
+	if other := otherDownAfters(t.r); other != nil {
+		caption += " The year has the down-after of a stock Sentinel, and the table a shorter one, " + plural.List(other, "or") + ". --down-after sets both."
+	}
 	caption = joined(append([]string{caption}, cures(y)...)...)
 	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
 }

@@ -83,7 +83,9 @@ func (c *analyser) exhibitOfMistake(m Mistake) *Exhibit {
 			shown = period{From: min(shown.From, s.StartT), To: max(shown.To, s.EndT)}
 		}
 	}
-	return c.exhibitAround(shown, m.Words+".")
+	e := c.exhibitAround(shown, m.Words+".")
+	e.Timeline.Bands = append(e.Timeline.Bands, Band{m.Name, m.From, m.From})
+	return e
 }
 
 // onVotes says which servers gave each of some holders a lock that needs a majority.
