@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
@@ -40,6 +41,7 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 		}
 		return calls[lock]
 	}
+	goRedis := column.CuresOf("go-redis", column.LostMaster)[0]
 	// A holder with a bare majority loses its lock to one clock jump. Stock redsync has too few of them to show that in an hour.
 	knownCauses := map[string]*plan.Kind{"redlock:hardened": tally.EarlyExpiry, recipe: tally.EarlyExpiry, "redlock:tries=1": tally.EarlyExpiry}
 	for _, x := range []struct{ plain, advised, price string }{
@@ -52,6 +54,7 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 		{"single", "single:persistence=always", remedy.SyncEachWrite().Price},
 		{"single", "single:restart_delay=auto", remedy.RestartDelay(time.Second).Price},
 		{"sentinel", "sentinel:wait=1:wait_on_extend=true", remedy.Wait(1, 2).Price},
+		{"sentinel", "sentinel:" + strings.Join(goRedis.Settings, ":"), goRedis.Price},
 		{"sentinel", "sentinel:min_replicas=1", remedy.MinReplicas(1, 2).Price},
 		{"sentinel", "sentinel:down_after=5s", remedy.DownAfter(time.Second).Price},
 	} {

@@ -66,7 +66,7 @@ func FuzzVersion(f *testing.F) {
 }
 
 func TestEachVersionHasItsFiles(t *testing.T) {
-	for text, want := range map[string]string{"redsync@4.7.1": "goredis8.go", "redsync@4.10.0": "goredis9.go", "redislock@0.8.2": "goredis9beta.go", "sesamecare-redlock": "redlock.cjs"} {
+	for text, want := range map[string]string{"redsync@4.7.1": "goredis8.go", "redsync@4.10.0": "goredis9.go", "redislock@0.8.2": "goredis9beta.go", "sesamecare-redlock": "redlock.cjs", "shedlock": "SpringRedis.java"} {
 		if names := filesOf(t, text); !slices.Contains(names, "lockhost/"+want) {
 			t.Errorf("%s has %v, but not %s", text, names, want)
 		}

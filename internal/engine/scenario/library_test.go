@@ -71,7 +71,7 @@ func TestFailoverNeedsNodes(t *testing.T) {
 		{"sentinel/lost-lock", "redisson", "add --nodes sentinel"},
 		{"sentinel/failover", "python3 my_lock.py", "add --nodes sentinel"},
 		{"cluster/lost-lock", "redisson", "add --nodes cluster"},
-		{"sentinel/lost-lock", "shedlock", "uses 1 and 0"}, // it has no such nodes
+		{"sentinel/lost-lock", "go-zero@1.10.3", "uses 1 and 0"}, // it has no such nodes
 	} {
 		s, err := NewCatalogue(scenarios.Files).Get(c.scenario)
 		if err == nil {
