@@ -22,6 +22,7 @@ type Cure struct {
 	Since string
 
 	against  string
+	breaks   string // a library that waits with a blocking command
 	withPool string // says where the setting goes if the program makes its own pool
 }
 
@@ -55,8 +56,8 @@ var cures = []Cure{
 		Price: "You copy one file, and take each lock through it. Each process waits once for a lost server, for a twentieth of the lease.",
 	},
 	{
-		Client: "redis-py", against: LostMaster, Settings: []string{"socket_timeout=5s"},
-		Code: "Sentinel(…, socket_timeout=5)", Price: blocking,
+		Client: "redis-py", against: LostMaster, Settings: []string{"socket_timeout=1s"}, // version 6 asks a dead Sentinel 16 times
+		Code: "Sentinel(…, socket_timeout=1)", Price: "A command fails after 1 s. " + blocking, breaks: "python-redis-lock",
 		withPool: "With sentinel_kwargs=, give the setting there too, because the connections to the Sentinels then ignore it.",
 	},
 	{
@@ -152,11 +153,11 @@ func (c *Column) Trouble() string {
 }
 
 // Cures returns the candidates for the column, with the fewest settings first. It leaves out those that the column
-// has already, and those that conflict with its settings. A user's adapter has none: see CuresOf.
+// has already, and those that conflict with its settings or its library. A user's adapter has none: see CuresOf.
 func (c *Column) Cures(against string) (all []Cure) {
 	for _, cure := range CuresOf(c.Client, against) {
 		switch isRecipe := against == LostMinority; {
-		case isRecipe && c.Lock.Breaker:
+		case isRecipe && c.Lock.Breaker, cure.breaks != "" && cure.breaks == c.Lock.Family():
 		case cure.Settings == nil, isRecipe && c.External(): // only the built-in lock has the recipe
 			all = append(all, cure)
 		default:

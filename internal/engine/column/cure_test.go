@@ -24,7 +24,8 @@ func TestCuresOfAColumn(t *testing.T) {
 		"redlock:hardened":                        "",
 		"redlock:fail_fast=true":                  "",
 		"redsync@4.18.1:nodes=5":                  "only named",
-		"redis-py@6.4.0:nodes=sentinel":           "redis-py@6.4.0:nodes=sentinel:socket_timeout=5s",
+		"redis-py@6.4.0:nodes=sentinel":           "redis-py@6.4.0:nodes=sentinel:socket_timeout=1s",
+		"python-redis-lock:nodes=sentinel":        "",
 		"redis-py@6.4.0:nodes=managed":            "redis-py@6.4.0:nodes=managed:socket_timeout=5s",
 		"node-redlock:nodes=sentinel":             "node-redlock:nodes=sentinel:failoverDetector=true node-redlock:nodes=sentinel:failoverDetector=true:sentinelCommandTimeout=1s",
 		"nodes=sentinel python3 my.py":            "",
@@ -51,7 +52,8 @@ func TestEachLibraryTakesTheCuresOfItsClient(t *testing.T) {
 			if err != nil {
 				continue // it does not run on these servers
 			}
-			if got, want := len(c.Cures(against)), len(CuresOf(c.Client, against)); got != want {
+			suited := slices.DeleteFunc(CuresOf(c.Client, against), func(cure Cure) bool { return cure.breaks == l.Name })
+			if got, want := len(c.Cures(against)), len(suited); got != want {
 				t.Errorf("%s has the options for %d of %d cures against %s", c.Text, got, want, against)
 			}
 			tried += len(c.Cures(against))
