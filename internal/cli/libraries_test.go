@@ -9,6 +9,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/engine/scenario/scenarios"
@@ -97,13 +98,26 @@ func TestReleasedLibraries(t *testing.T) {
 
 func TestLibrariesFollowTheMasterOfSentinel(t *testing.T) {
 	testtier.In(t, testtier.Languages)
-	const locks = "redis-py:nodes=sentinel,redis-py:kind=asyncio:nodes=sentinel,python-redis-lock:nodes=sentinel," +
-		"node-redlock:nodes=sentinel,redis-semaphore:nodes=sentinel"
+	cured := func(library, client string) string {
+		cures := column.CuresOf(client, column.LostMaster)
+		return library + ":nodes=sentinel:" + strings.Join(cures[len(cures)-1].Settings, ":")
+	}
+	locks := strings.Join([]string{
+		cured("redis-py", "redis-py"), cured("redis-py:kind=asyncio", "redis-py"), "python-redis-lock:nodes=sentinel:socket_timeout=1s",
+		cured("node-redlock", "ioredis"), cured("redis-semaphore", "ioredis"),
+	}, ",")
 	c := newUser(t).chaos("hammer", "--locks", locks, "--faults", "crash", "--guard", "none", "--for", "15s", "--format", "markdown")
 	c.expect(t, results.ExitExpected, "ioredis")
 	if back := strings.Count(c.out.String(), "back in "); back != 5 {
 		t.Errorf("%d of 5 locks came back:\n%s", back, &c.out)
 	}
+}
+
+func TestSpringFindsTheMasterOfSentinel(t *testing.T) {
+	testtier.In(t, testtier.Languages)
+	c := newUser(t).chaos("hammer", "--locks", "shedlock:nodes=sentinel,spring-integration:nodes=sentinel", "--faults", "none", "--guard", "none",
+		"--workers", "2", "--for", "5s")
+	c.expect(t, results.ExitExpected, "Lettuce")
 }
 
 // The name of a scenario says nothing about its library, so each answer must.

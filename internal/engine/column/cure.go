@@ -157,7 +157,7 @@ func (c *Column) Trouble() string {
 func (c *Column) Cures(against string) (all []Cure) {
 	for _, cure := range CuresOf(c.Client, against) {
 		switch isRecipe := against == LostMinority; {
-		case isRecipe && c.Lock.Breaker, cure.breaks != "" && cure.breaks == c.Lock.Family():
+		case isRecipe && c.Lock.Breaker, cure.breaks != "" && strings.HasPrefix(c.Text, cure.breaks):
 		case cure.Settings == nil, isRecipe && c.External(): // only the built-in lock has the recipe
 			all = append(all, cure)
 		default:
