@@ -13,6 +13,7 @@
 #                     also for make container-test: Docker, Compose and debootstrap
 #   deps.sh release   also for make release-test: Docker, debootstrap and rpm
 #   deps.sh fresh     also for make fresh-test: debootstrap, systemd and ip
+#   deps.sh network   also for make network-test: ip, npm and pip
 #   deps.sh arm64     also for make arm64-test: QEMU and cpio
 #   deps.sh servers   only the servers, for compose/Dockerfile
 set -eu
@@ -76,7 +77,7 @@ if [ "$for" = lint ]; then
 	need node nodejs
 	need php php-cli
 fi
-if [ "$for" = lint ] || [ "$for" = test ]; then
+if [ "$for" = lint ] || [ "$for" = network ] || [ "$for" = test ]; then
 	need npm npm
 	python3 -m pip --version >/dev/null 2>&1 || missing="$missing python3-pip"
 fi
@@ -85,6 +86,7 @@ if [ "$for" = lint ] || [ "$for" = spring ] || [ "$for" = test ]; then
 	need mvn maven
 fi
 [ "$for" != spring ] || need curl curl
+[ "$for" != network ] || need ip iproute2
 [ "$for" != containers ] || docker compose version >/dev/null 2>&1 || need docker-compose docker-compose
 [ "$for" != release ] || need rpm rpm
 if [ "$for" = test ]; then

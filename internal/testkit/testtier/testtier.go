@@ -58,6 +58,7 @@ const (
 	Lease     Tier = "lease"
 	Libraries Tier = "libraries"
 	Long      Tier = "long"
+	Network   Tier = "network"
 	Record    Tier = "record"
 	Runtimes  Tier = "runtimes"
 	Servers   Tier = "servers"
