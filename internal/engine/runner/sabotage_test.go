@@ -120,6 +120,9 @@ func (s sabotage) scenario(t *testing.T) *scenario.Scenario {
 	if k.Failovers {
 		lock, nodes, hosts, deadline = "{system: sentinel, ttl: 1s}", "{persistence: none}", 1, "60s"
 	}
+	if k.Failovers && s.answers { // without its proof, the fault restarts the master before any failover
+		nodes = "{persistence: always}"
+	}
 	from, lasts := "after w1 acquired 2", ""
 	if s.from != "" {
 		from = s.from
