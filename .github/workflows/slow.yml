@@ -32,8 +32,8 @@ jobs:
     timeout-minutes: 360
     container:
       image: golang:1.26-bookworm
-      # Only the part "fresh" mounts file systems.
-      options: --init --cap-add SYS_PTRACE --shm-size 1g ${{ matrix.part == 'fresh' && '--privileged' || '' }}
+      # The part "fresh" mounts file systems, and "network" makes network namespaces.
+      options: --init --cap-add SYS_PTRACE --shm-size 1g ${{ (matrix.part == 'fresh' || matrix.part == 'network') && '--privileged' || '' }}
     steps:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0, persist-credentials: false}

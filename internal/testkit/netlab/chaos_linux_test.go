@@ -72,7 +72,7 @@ func (s story) scenario() string {
 	}
 	lines = append(lines, "faults:")
 	for _, keys := range s.faultKeys() {
-		lines = append(lines, fmt.Sprintf("  - {%s, from: at %s, for: %ds}", keys, faultBegins, s.lasts))
+		lines = append(lines, fmt.Sprintf("  - {%s, from: at %s, for: %ds, most: 10m}", keys, faultBegins, s.lasts))
 	}
 	return strings.Join(lines, "\n")
 }
