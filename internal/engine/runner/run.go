@@ -385,14 +385,16 @@ func (l *activeRun) endIfStuck(end func()) *atomic.Bool {
 	if l.World == scenario.Simulation || l.Scenario.Workload.Patient || l.Scenario.Workload.Recover > 0 {
 		return stuck
 	}
-	var last atomic.Int64 // the last time at which a host made progress, or a fault was active
-	began := time.Now()
+	// A call can hang until long after the last fault, so the wait begins with the first try that then fails.
+	var failsSince atomic.Pointer[time.Time]
 	for _, s := range l.sessions {
 		s.progress = func(made bool) {
-			now := time.Since(began)
+			now := time.Now()
 			if made || !l.schedule.Done() {
-				last.Store(int64(now))
-			} else if now-time.Duration(last.Load()) > l.stuckAfter() {
+				failsSince.Store(nil)
+			} else if since := failsSince.Load(); since == nil {
+				failsSince.Store(&now)
+			} else if now.Sub(*since) > l.stuckAfter() {
 				stuck.Store(true)
 				end()
 			}
