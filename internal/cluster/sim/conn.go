@@ -22,6 +22,9 @@ var (
 	errReset          = netError("read", errors.New("connection reset by peer"))
 	errTimeout        = netError("read", os.ErrDeadlineExceeded)
 	errClosed         = netError("read", net.ErrClosed)
+	// errNoHello is a timeout during the handshake, after which go-redis does not repeat a command. Here the handshake is
+	// part of the first command, see setupReply. So the error must not look like a timeout.
+	errNoHello = errors.New(errTimeout.Error())
 )
 
 func netError(op string, err error) error {
@@ -198,6 +201,8 @@ func (k *conn) await() error {
 		switch {
 		case k.closed, k.process.ended:
 			return errClosed
+		case limited && !now.Before(k.deadline) && k.stream.awaitsHandshake():
+			return errNoHello
 		case limited && !now.Before(k.deadline):
 			return errTimeout
 		case k.received.Len() > 0:

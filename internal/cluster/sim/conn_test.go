@@ -2,7 +2,6 @@ package sim
 
 import (
 	"errors"
-	"os"
 	"strconv"
 	"sync"
 	"testing"
@@ -39,7 +38,7 @@ func TestConnection(t *testing.T) {
 		// A retry needs a new connection, and the link also holds its handshake.
 		connected(t, "a held command arrives once, unless the node crashes", locks.Options{}, func(w *world, client *redis.Client) {
 			w.Link("w1", "n1").Apply(w.ctx, "hold", cluster.Rule{Direction: cluster.Requests})
-			w.want(errors.Is(client.Incr(w.ctx, "n").Err(), os.ErrDeadlineExceeded), true)
+			w.want(errors.Is(client.Incr(w.ctx, "n").Err(), errNoHello), true)
 			if crash {
 				w.CrashNode(w.ctx, "n1")
 				w.StartNode(w.ctx, "n1")

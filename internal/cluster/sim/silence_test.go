@@ -60,3 +60,14 @@ func TestSilence(t *testing.T) {
 		})
 	}
 }
+
+func TestAHungServerGetsOneRetry(t *testing.T) {
+	connected(t, "go-redis gives up if a new connection gets no reply to HELLO", locks.Options{}, func(w *world, client *redis.Client) {
+		_, _ = w.PauseNode(w.ctx, "n1")
+		for _, takes := range []time.Duration{10 * time.Second, 5 * time.Second} {
+			began := time.Now()
+			w.want(errors.Is(client.Ping(w.ctx).Err(), errNoHello), true)
+			w.want(time.Since(began).Truncate(time.Second), takes)
+		}
+	})
+}

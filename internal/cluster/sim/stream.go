@@ -37,6 +37,8 @@ func (s *stream) idle() bool {
 	return s.err != nil || len(s.unsent)+len(s.requests)+len(s.replies) == 0
 }
 
+func (s *stream) awaitsHandshake() bool { return s.handshake != nil && !s.handshake.over }
+
 func (s *stream) send(m *message) {
 	s.unsent = append(s.unsent, m)
 	s.flush()

@@ -83,7 +83,7 @@ func (t *thin) try(ctx context.Context, args []any) (reply any, retry bool, err 
 	}
 	if retry {
 		k.close()
-		return nil, !errors.Is(err, errKilled), err
+		return nil, !errors.Is(err, errKilled) && !errors.Is(err, errNoHello), err
 	}
 	t.idle = append(t.idle, k)
 	if status, is := m.reply.(resp.Status); is {
