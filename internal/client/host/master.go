@@ -38,13 +38,13 @@ func MasterOptions(s SentinelInit, password string, o locks.Options) *redis.Fail
 // mappedDialer returns a dialer that replaces an address from a Sentinel by the address at which
 // this host reaches the same server.
 func mappedDialer(s SentinelInit) func(context.Context, string, string) (net.Conn, error) {
+	dial := redis.NewDialer(&redis.Options{DialTimeout: dialTimeout}) // with the keepalives of go-redis
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
 		to, mapped := s.Addresses[addr]
 		if !mapped {
 			to = addr
 		}
-		d := net.Dialer{Timeout: dialTimeout}
-		c, err := d.DialContext(ctx, network, to)
+		c, err := dial(ctx, network, to)
 		if err != nil || !mapped {
 			return c, err
 		}
