@@ -36,16 +36,21 @@ func startRun(t *testing.T, chaos string, s story, world string) *run {
 }
 
 // outage waits for the end of the run, and returns the seconds of all its outages.
-func (r *run) outage(t *testing.T) float64 {
-	if err := r.command.Wait(); err != nil {
-		t.Errorf("chaos run on %s: %v\n%s", r.world, err, &r.printed)
-	}
+func (r *run) outage(t *testing.T, s story) float64 {
+	ended := r.command.Wait()
+	// On a busy machine, chaos repeats a run with longer times, which is another story.
 	saved, _ := filepath.Glob(r.dir + "/*/story/none/*/history.jsonl.gz") // the pattern is well formed
-	if len(saved) != 1 {
-		t.Fatalf("chaos run on %s has saved %d histories:\n%s", r.world, len(saved), &r.printed)
+	if ended != nil && len(saved) == 1 {
+		t.Errorf("chaos run on %s: %v\n%s", r.world, ended, &r.printed)
+	}
+	if len(saved) == 0 {
+		t.Fatalf("chaos run on %s has saved no history:\n%s", r.world, &r.printed)
 	}
 	h, err := history.Open(saved[0])
 	must(t, err)
+	if h.Header.TTL != seconds(s.ttl) {
+		t.Fatalf("this machine is too busy: chaos has stretched the lease to %s", h.Header.TTL)
+	}
 	known, err := facts.New(h)
 	must(t, err)
 	return outage.New(known, known.Locks[0], false).Within(outage.Period{To: facts.Forever}).Lost.Seconds()

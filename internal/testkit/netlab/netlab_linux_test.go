@@ -34,7 +34,7 @@ func compare(t *testing.T, s story, chaos string, programs plainWorkers) {
 	}
 	want := plainOutage(t, s, programs)
 	for _, r := range runs {
-		got := r.outage(t)
+		got := r.outage(t, s)
 		t.Logf("%s: %.1f s on %s, %.1f s without chaos", s, got, r.world, want)
 		if math.Abs(got-want) > max(3, want/4) {
 			t.Errorf("the outage on %s is off by more than a quarter, and by more than 3 s:\n%s", r.world, &r.printed)
