@@ -84,13 +84,13 @@ func (s story) scenario() string {
 
 func (s story) lockKeys() string {
 	nodes := map[lock]string{single: "1", sentinel: "sentinel"}[s.lock]
-	keys, timeout := fmt.Sprintf("system: %s, nodes: %s", s.client, nodes), "settings: {socket_timeout: %ds}"
+	keys, timeout := fmt.Sprintf("system: %s, nodes: %s", s.client, nodes), "settings: {socket_timeout: %gs}"
 	switch s.client {
 	case goRedis:
 		systems := map[lock]string{single: "single", sentinel: "sentinel", redsync: "redlock, tries: 32", recipe: "redlock, breaker: true"}
-		keys, timeout = "system: "+systems[s.lock], "read_timeout: %ds"
+		keys, timeout = "system: "+systems[s.lock], "read_timeout: %gs"
 	case ioredis: // this library brings that version of it
-		keys, timeout = "system: node-redlock@5.0.0-beta.2, nodes: "+nodes, "settings: {socketTimeout: %ds}"
+		keys, timeout = "system: node-redlock@5.0.0-beta.2, nodes: "+nodes, "settings: {socketTimeout: %gs}"
 	}
 	if s.timeout > 0 {
 		keys += ", " + fmt.Sprintf(timeout, s.timeout)

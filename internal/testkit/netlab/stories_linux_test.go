@@ -10,8 +10,9 @@ type story struct {
 	client client
 	lock   lock
 	fault  fault
-	// lasts, ttl, timeout and downAfter are seconds. Without a timeout, the client has its default.
-	lasts, ttl, timeout, downAfter int
+	// These are seconds. Without a timeout, the client has its default.
+	lasts, ttl, downAfter int
+	timeout               float64
 	// sentinel is the only Sentinel whose address the workers get, from 1.
 	sentinel int
 	// cores are those of a Go worker.
@@ -73,6 +74,22 @@ var stories = []story{
 	{client: ioredis, lock: single, fault: cut, lasts: 16, ttl: 3},
 	{client: ioredis, lock: sentinel, fault: death, lasts: 38, ttl: 3, downAfter: 5, sentinel: 1},
 	{client: ioredis, lock: sentinel, fault: hang, lasts: 34, ttl: 3, timeout: 2, downAfter: 8, sentinel: 2},
+
+	{client: goRedis, lock: single, fault: crash, lasts: 13, ttl: 6, cores: 1},
+	{client: goRedis, lock: sentinel, fault: death, lasts: 65, ttl: 5, timeout: 0.5, downAfter: 3, sentinel: 1, cores: 2},
+	{client: goRedis, lock: sentinel, fault: cut, lasts: 70, ttl: 3, timeout: 1, downAfter: 3, sentinel: 1, cores: 1},
+	{client: goRedis, lock: sentinel, fault: cut, lasts: 44, ttl: 5, downAfter: 10, sentinel: 1, cores: 8},
+	{client: goRedis, lock: sentinel, fault: hang, lasts: 50, ttl: 4, downAfter: 6, sentinel: 1, cores: 1},
+	{client: goRedis, lock: sentinel, fault: hang, lasts: 26, ttl: 6, timeout: 3, downAfter: 4, sentinel: 2, cores: 8},
+	{client: goRedis, lock: redsync, fault: crash, lasts: 31, ttl: 12, cores: 1},
+	{client: goRedis, lock: redsync, fault: hang, lasts: 23, ttl: 9, timeout: 0.2, cores: 4},
+	{client: goRedis, lock: recipe, fault: crash, lasts: 25, ttl: 20, cores: 8},
+	{client: goRedis, lock: recipe, fault: hang, lasts: 27, ttl: 12, cores: 2},
+	{client: redisPy8, lock: sentinel, fault: hang, lasts: 30, ttl: 4, downAfter: 7, sentinel: 3},
+	{client: redisPy6, lock: sentinel, fault: death, lasts: 28, ttl: 4, timeout: 1, downAfter: 4, sentinel: 2},
+	{client: ioredis, lock: single, fault: death, lasts: 29, ttl: 4},
+	{client: ioredis, lock: sentinel, fault: crash, lasts: 20, ttl: 4, downAfter: 6, sentinel: 1},
+	{client: ioredis, lock: sentinel, fault: cut, lasts: 36, ttl: 4, timeout: 2, downAfter: 5, sentinel: 3},
 }
 
 func (s story) String() string {
