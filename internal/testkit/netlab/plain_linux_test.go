@@ -41,7 +41,7 @@ func (dir plainWorkers) command(t *testing.T, s story, on *machine) *exec.Cmd {
 		servers = append(servers, address(n))
 	}
 	if s.lock == sentinel {
-		servers = []string{address(s.sentinel)}
+		servers = slices.Concat(servers[s.sentinel-1:], servers[:s.sentinel-1])
 	}
 	settings, err := json.Marshal(map[string]any{
 		"lock": s.lock, "servers": servers, "ttl": s.ttl, "timeout": s.timeout,
@@ -63,7 +63,7 @@ type lab struct {
 
 // plainOutage returns seconds.
 func plainOutage(t *testing.T, s story, programs plainWorkers) float64 {
-	l := lab{story: s, dir: t.TempDir()}
+	l := lab{story: s, dir: t.ArtifactDir()}
 	l.network = newNetwork(t, s.machines()+1)
 	l.startServers()
 	home := l.hosts[s.machines()+1]

@@ -13,7 +13,7 @@ type story struct {
 	// These are seconds. Without a timeout, the client has its default.
 	lasts, ttl, downAfter int
 	timeout               float64
-	// sentinel is the only Sentinel whose address the workers get, from 1.
+	// sentinel is the one that the workers ask first, from 1.
 	sentinel int
 	// cores are those of a Go worker.
 	cores int

@@ -54,7 +54,7 @@ func (s settings) connect() tryLock {
 	switch s.Lock {
 	case "single":
 		return s.onOneServer(redis.NewClient(&servers[0]))
-	case "sentinel":
+	case "sentinel": // go-redis would ask all Sentinels at once. It learns the others from the first.
 		return s.onOneServer(redis.NewFailoverClient(&redis.FailoverOptions{
 			MasterName: "m", SentinelAddrs: []string{s.Servers[0] + ":26379"}, ReadTimeout: duration(s.Timeout),
 		}))

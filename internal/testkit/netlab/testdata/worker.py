@@ -10,7 +10,7 @@ import redis
 s = json.loads(sys.argv[1])
 options = {"socket_timeout": s["timeout"]} if s["timeout"] else {}
 if s["lock"] == "sentinel":
-    client = redis.Sentinel([(s["servers"][0], 26379)], **options).master_for("m")
+    client = redis.Sentinel([(host, 26379) for host in s["servers"]], **options).master_for("m")
 else:
     client = redis.Redis(s["servers"][0], **options)
 
