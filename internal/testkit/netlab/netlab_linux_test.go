@@ -10,7 +10,7 @@ import (
 	"lockchaos/internal/testkit/testtier"
 )
 
-func TestOutagesAgreeWithARealNetwork(t *testing.T) {
+func TestOutagesAgreeWithPlainWorkers(t *testing.T) {
 	testtier.In(t, testtier.Network)
 	testtier.Needs(t, testtier.Root, testtier.Redis, testtier.Python)
 	chaos, programs := testtier.Program(t), installWorkers(t)
