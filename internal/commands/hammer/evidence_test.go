@@ -21,7 +21,7 @@ func TestNoEvidenceOfAGreenCellDrawsTwoHolders(t *testing.T) {
 	t.Parallel()
 	for seed := range testtier.Size(testtier.Long, 1, 10) {
 		t.Run(fmt.Sprint("seed ", seed+1), func(t *testing.T) {
-			o := options(0, "pause,holder-crash,restart,clock-jump,minority-restart,delay", "single", "redlock")
+			o := options(0, "pause,late-write,holder-crash,restart,clock-jump,crash,server-pause,partition,delay", "single", "sentinel", "redlock:hardened")
 			o.Guards, o.Seed = []string{"none"}, int64(seed+1)
 			c, dir := simulated(t, o, nil)
 			page := written(t, c, "html", dir)
