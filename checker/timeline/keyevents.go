@@ -10,8 +10,8 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
-	"lockchaos/workloads/workload"
 	"lockchaos/internal/text/targets"
+	"lockchaos/workloads/workload"
 )
 
 // LaneResource is the lane for moments at the resource.

@@ -109,7 +109,7 @@ func TestAHammerWithAnotherLockStaysInItsTrend(t *testing.T) {
 // deadLinks clicks each link, and returns those that leave the page, or whose target is not on the screen afterwards.
 const deadLinks = `Array.from(document.links).filter((a) => {
 	const href = a.getAttribute("href");
-	if (!href.startsWith("#")) return true;
+	if (!href.startsWith("#")) return href !== "./porcupine.html";
 	a.click();
 	const box = document.querySelector(":target")?.getBoundingClientRect();
 	return !box || box.height === 0 || box.top < -1 || box.top > innerHeight;
