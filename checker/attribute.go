@@ -9,9 +9,9 @@ import (
 	"lockchaos/workloads/workload"
 )
 
-// attribute is the second pass, and the only one that relates incidents to each other. It drops those
+// attribute is the second pass, and the only one that relates clues to each other. It drops those
 // that follow from others, links each finding to its cause, and assigns the blame.
-func (j *judge) attribute(found map[string][]*incident) {
+func (j *judge) attribute(found map[string][]*clue) {
 	j.findings, j.overtaken, j.kinds = []Finding{}, map[int64]bool{}, map[string]*perKind{}
 	for _, x := range independent(found) {
 		for _, g := range x.overtaken {
@@ -34,44 +34,44 @@ func (j *judge) attribute(found map[string][]*incident) {
 	j.markLimits()
 }
 
-// consequence says when an incident x of a rule only repeats the incident cause.
+// consequence says when a clue x of a rule only repeats the clue cause.
 type consequence struct {
 	rule    string
-	follows func(x, cause *incident) bool
+	follows func(x, cause *clue) bool
 }
 
-// consequences lists the rules whose incidents may be dropped. A cause comes from a rule that is not
+// consequences lists the rules whose clues may be dropped. A cause comes from a rule that is not
 // listed, from an earlier row, or from the same row.
 var consequences = []consequence{
-	{"slots", func(x, cause *incident) bool { return cause.ID == x.ID && cause.rule != x.rule }},
-	{"stuck", func(x, cause *incident) bool {
+	{"slots", func(x, cause *clue) bool { return cause.ID == x.ID && cause.rule != x.rule }},
+	{"stuck", func(x, cause *clue) bool {
 		return cause.Lock == x.Lock && (cause.ID == Wedge || cause.ID == Orphan && cause.At+cause.Lasted > x.At)
 	}},
-	{"votes", func(_, cause *incident) bool { return cause.ID == Orphan && cause.libraryFault() }},
-	{"lockouts", func(x, cause *incident) bool {
+	{"votes", func(_, cause *clue) bool { return cause.ID == Orphan && cause.libraryFault() }},
+	{"lockouts", func(x, cause *clue) bool {
 		blocks := cause.ID == Wedge || cause.ID == Orphan || cause.rule == x.rule
 		meanwhile := cause.At < x.At+x.Lasted && x.At < cause.At+cause.Lasted
 		return blocks && meanwhile && cause.Lock == x.Lock && cause.libraryFault()
 	}},
-	{"minority", func(_, cause *incident) bool { return cause.ID == Lockout || cause.ID == Wedge }},
+	{"minority", func(_, cause *clue) bool { return cause.ID == Lockout || cause.ID == Wedge }},
 	{"lapses", repeatsFalseLease},
 	{"late signals", repeatsFalseLease},
-	{"hangs", func(_, cause *incident) bool { return cause.ID == Wedge }},
-	{wholeRun, func(x, cause *incident) bool { return x.doubt&settles[cause.ID] != 0 }},
+	{"hangs", func(_, cause *clue) bool { return cause.ID == Wedge }},
+	{wholeRun, func(x, cause *clue) bool { return x.doubt&settles[cause.ID] != 0 }},
 }
 
-func repeatsFalseLease(x, cause *incident) bool {
+func repeatsFalseLease(x, cause *clue) bool {
 	return cause.ID == FalseLease && cause.Grants[0] == x.Grants[0]
 }
 
 // settles names the doubts that a finding explains.
 var settles = map[string]doubtKind{Wedge: unlessWedged, Crash: unlessCrashed, DoubleGrant: unlessShared}
 
-func (x *incident) libraryFault() bool { return Finding{Blame: blame(x.ID, x.why)}.LibraryFault() }
+func (x *clue) libraryFault() bool { return Finding{Blame: blame(x.ID, x.why)}.LibraryFault() }
 
-// independent returns the incidents that follow from no other. The order of the rules does not affect
+// independent returns the clues that follow from no other. The order of the rules does not affect
 // the result or its order.
-func independent(found map[string][]*incident) (kept []*incident) {
+func independent(found map[string][]*clue) (kept []*clue) {
 	for _, rule := range slices.Sorted(maps.Keys(found)) {
 		if rule != earlyLossRule && !slices.ContainsFunc(consequences, func(c consequence) bool { return c.rule == rule }) {
 			kept = append(kept, found[rule]...)
@@ -80,28 +80,28 @@ func independent(found map[string][]*incident) (kept []*incident) {
 	kept = append(kept, notOvertaken(found[earlyLossRule], kept)...)
 	for _, c := range consequences {
 		for _, x := range found[c.rule] {
-			if !slices.ContainsFunc(kept, func(cause *incident) bool { return c.follows(x, cause) }) {
+			if !slices.ContainsFunc(kept, func(cause *clue) bool { return c.follows(x, cause) }) {
 				kept = append(kept, x)
 			}
 		}
 	}
-	slices.SortStableFunc(kept, func(a, b *incident) int { return a.rank - b.rank })
+	slices.SortStableFunc(kept, func(a, b *clue) int { return a.rank - b.rank })
 	return kept
 }
 
-// earlyLossRule is a consequence, too. A wrong lock may have such an incident for each grant, which are too many to
-// compare with each other incident.
+// earlyLossRule is a consequence, too. A wrong lock may have such a clue for each grant, which are too many to
+// compare with each other clue.
 const earlyLossRule = "early losses"
 
-// notOvertaken drops an early loss if another incident says that a rival got the lock of the same grant.
-func notOvertaken(losses, causes []*incident) []*incident {
+// notOvertaken drops an early loss if another clue says that a rival got the lock of the same grant.
+func notOvertaken(losses, causes []*clue) []*clue {
 	overtaken := map[int64]bool{}
 	for _, x := range causes {
 		for _, g := range x.overtaken {
 			overtaken[g] = true
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(losses), func(x *incident) bool { return overtaken[x.Grants[0]] })
+	return slices.DeleteFunc(slices.Clone(losses), func(x *clue) bool { return overtaken[x.Grants[0]] })
 }
 
 // perKind counts the reported findings of one kind, and summarises those beyond the limit.

@@ -16,7 +16,7 @@ func (d *detector) noGrants(l *facts.Lock) {
 		if g.Held() || d.r.CutOff(g) {
 			continue
 		}
-		f := incident{ID: NoGrant, Grants: ids(g), Events: seqs(g.Call(), g.Ret()), At: g.Got()}
+		f := clue{ID: NoGrant, Grants: ids(g), Events: seqs(g.Call(), g.Ret()), At: g.Got()}
 		if len(g.Tenures) > 0 || d.r.FromRefusedAcquire(g) { // the client accepted too few votes, or mixed up two answers
 			f.why = miscounted
 		} else if reusedLease(d.r, g) != nil {
@@ -58,7 +58,7 @@ func (d *detector) falseLeases(l *facts.Lock) {
 }
 
 func (d *detector) falseLease(g *facts.Grant, late time.Duration) {
-	var f incident
+	var f clue
 	for _, o := range g.Answers() {
 		released := len(g.Releases) > 0 && o.Ret.Seq > g.Releases[0].Call.Seq
 		if released || d.trespassed(o) { // such cases have their own findings, and all later answers are wrong because of them
@@ -78,7 +78,7 @@ func (d *detector) falseLease(g *facts.Grant, late time.Duration) {
 			continue
 		}
 		if f.ID == "" {
-			f = incident{ID: FalseLease, Grants: ids(g), Events: seqs(g.Ret(), o.Ret), At: o.Ret.T}
+			f = clue{ID: FalseLease, Grants: ids(g), Events: seqs(g.Ret(), o.Ret), At: o.Ret.T}
 			f.tell = func(j *judge) string { return j.tellFalseLease(g, o, said, end-o.Ret.T) }
 		}
 		f.until = o.Ret.T + cmp.Or(o.Ret.Validity, d.r.History.Header.TTL)
@@ -189,7 +189,7 @@ func (d *detector) longLeases(l *facts.Lock) {
 		}
 		told[t.Host] = true
 		last := tooLong(d.r, t)
-		f := incident{ID: LongLease, Events: seqs(last), At: last.T}
+		f := clue{ID: LongLease, Events: seqs(last), At: last.T}
 		if g := t.Holder(facts.Pos(last)); g != nil {
 			f.Grants = ids(g)
 		}
@@ -267,7 +267,7 @@ func (d *detector) sharedOwners(l *facts.Lock) {
 		differ := a.Ret().Owner != "" && b.Ret().Owner != "" && a.Ret().Owner != b.Ret().Owner // according to the clients
 		if a.Host != b.Host && !differ {
 			told[t.Owner] = true
-			f := incident{ID: SharedOwner, Grants: ids(a, b), Events: seqs(a.Ret(), b.Ret()), At: b.Got()}
+			f := clue{ID: SharedOwner, Grants: ids(a, b), Events: seqs(a.Ret(), b.Ret()), At: b.Got()}
 			if a.Ret().Owner == "" && b.Ret().Owner == "" {
 				f.why = ownerElsewhere
 			}

@@ -7,8 +7,8 @@ import (
 	"lockchaos/checker/oracle"
 )
 
-// incident is what a rule has found. It has no blame and no text yet. Finding explains most fields.
-type incident struct {
+// clue is what a rule has found. It has no blame and no text yet. Finding explains most fields.
+type clue struct {
 	ID, Cause, Lock   string
 	Grants, Events    []int64
 	At, Lasted, until time.Duration
@@ -20,7 +20,7 @@ type incident struct {
 	rank              int
 	doubt             doubtKind
 	overtaken         []int64 // grants whose promise still ran when another grant got the lock
-	more              int     // further incidents of this kind, which were only counted
+	more              int     // further clues of this kind, which were only counted
 }
 
 // detector is all that a rule can see: the facts, and what this rule has found on this lock.
@@ -29,11 +29,11 @@ type detector struct {
 	faultOps []FaultOps
 	reports  []oracle.Report
 	maxPairs int
-	found    []*incident
+	found    []*clue
 }
 
-// add stores an incident. tell runs only in the last pass, and only if the incident is reported.
-func (d *detector) add(x incident, tell func(*judge) string) {
+// add stores a clue. tell runs only in the last pass, and only if the clue is reported.
+func (d *detector) add(x clue, tell func(*judge) string) {
 	x.tell = tell
 	if blame(x.ID, rolledBack) != "" && afterRollback(d.r, x.At+x.Lasted) {
 		x.why = rolledBack
@@ -41,9 +41,9 @@ func (d *detector) add(x incident, tell func(*judge) string) {
 	d.found = append(d.found, &x)
 }
 
-// detect is the first pass. It applies each rule, and returns the incidents by rule.
-func (d *detector) detect(rules []rule, runRules []runRule) map[string][]*incident {
-	all := map[string][]*incident{}
+// detect is the first pass. It applies each rule, and returns the clues by rule.
+func (d *detector) detect(rules []rule, runRules []runRule) map[string][]*clue {
+	all := map[string][]*clue{}
 	collect := func(rule, lock string, rank int) {
 		for _, x := range d.found {
 			x.rule, x.Lock, x.rank = rule, lock, rank

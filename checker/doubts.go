@@ -33,7 +33,7 @@ const (
 // fault took effect, or it could not observe a server. Another reason is that the workers used the lock too rarely
 // around a fault. If the same run also has a finding that breaks it, the verdict is broken.
 func (d *detector) doubt(kind doubtKind, e *history.Event, format string, args ...any) {
-	x := incident{ID: NoConclusion, doubt: kind, Events: seqs(e), At: d.r.End().T}
+	x := clue{ID: NoConclusion, doubt: kind, Events: seqs(e), At: d.r.End().T}
 	if e != nil {
 		x.At = e.T
 	}
@@ -259,7 +259,7 @@ func (d *detector) doubtStep(f *facts.Fault, e *history.Event) {
 			d.doubt(kind|unlessWedged, e, "%s", words)
 			return
 		}
-		d.add(incident{ID: NoConclusion, doubt: kind | unmet | unlessWedged, Events: seqs(e, g.Ret()), At: e.T}, func(j *judge) string {
+		d.add(clue{ID: NoConclusion, doubt: kind | unmet | unlessWedged, Events: seqs(e, g.Ret()), At: e.T}, func(j *judge) string {
 			return fmt.Sprintf("%s kept %s from %s until the run was given up", g.Host, j.name(g.Lock), ms(g.Got()))
 		})
 	case f.Name == history.Order:

@@ -61,7 +61,7 @@ func (d *detector) endlessOverlaps(l *facts.Lock) {
 			if o.Call.Do != history.Check || lasted < roles.Bound(d.r.TTL(g)) {
 				continue
 			}
-			d.add(incident{ID: EndlessOverlap, At: next.Got(), Lasted: lasted, Grants: ids(g, next), Events: seqs(g.Ret(), next.Ret(), o.Ret)}, func(*judge) string {
+			d.add(clue{ID: EndlessOverlap, At: next.Got(), Lasted: lasted, Grants: ids(g, next), Events: seqs(g.Ret(), next.Ret(), o.Ret)}, func(*judge) string {
 				return fmt.Sprintf("%s still thought that it had the lock %s after %s had got it", g.Host, roles.Seconds(lasted), next.Host)
 			})
 			return

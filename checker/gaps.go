@@ -58,7 +58,7 @@ func (d *detector) orphans(l *facts.Lock) {
 			continue
 		}
 		last := refused[len(refused)-1]
-		f := incident{
+		f := clue{
 			ID: Orphan, At: a.from.T, Lasted: a.to.T - a.from.T, Count: len(refused),
 			Events: seqs(a.from.Event, refused[0].Ret, last.Ret),
 		}
@@ -113,7 +113,7 @@ func (d *detector) stuck(l *facts.Lock) {
 		return
 	}
 	last := refused[len(refused)-1]
-	f := incident{
+	f := clue{
 		ID: Wedge, At: since.T, Lasted: last.Ret.T - since.T, Count: len(refused),
 		Events: seqs(since.Event, refused[0].Ret, last.Ret),
 	}
@@ -364,7 +364,7 @@ func (d *detector) availability() {
 		got, want history.Ops
 	}{{"before", p.Before, demand.Before}, {"during", p.During, demand.During}, {"after", p.After, demand.After}} {
 		if x.got.Attempts < x.want.Attempts || x.got.Grants < x.want.Grants {
-			d.add(incident{ID: Unavailable, Count: x.got.Grants, At: d.phaseEnd(x.name)}, func(*judge) string { return tellUnavailable(x.name, x.got, x.want) })
+			d.add(clue{ID: Unavailable, Count: x.got.Grants, At: d.phaseEnd(x.name)}, func(*judge) string { return tellUnavailable(x.name, x.got, x.want) })
 		}
 	}
 }

@@ -20,7 +20,7 @@ func (d *detector) hiddenLosses(l *facts.Lock) {
 		}
 		release := g.Releases[0]
 		if loss := provenLoss(d.r, l, g, release); loss != nil {
-			d.add(incident{ID: HiddenLoss, At: release.Ret.T, Grants: ids(g), Events: seqs(loss, release.Ret)}, func(j *judge) string {
+			d.add(clue{ID: HiddenLoss, At: release.Ret.T, Grants: ids(g), Events: seqs(loss, release.Ret)}, func(j *judge) string {
 				return fmt.Sprintf("the release of %s reported success at %s, although %s was lost since %s", g.Host, j.at(release.Ret), j.name(l.Name), j.at(loss))
 			})
 			return

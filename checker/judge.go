@@ -15,7 +15,7 @@ type Options struct {
 	// MaxFindings is the maximum number of findings of one kind that are reported one by one. All
 	// further findings of this kind are reported as one summary with their number. Default: 100.
 	MaxFindings int
-	// From and To limit the findings to a period of a long run, if To is set. The oracles still judge the whole run.
+	// From and To limit the findings and incidents to a period of a long run, if To is set. The oracles still judge the whole run.
 	From, To time.Duration
 	// DemandMonotonic lets no jump of a host's wall clock excuse a client, which can count on the monotonic clock.
 	// The random faults of a hammer always demand that.
@@ -63,6 +63,7 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 	j := &judge{r: r, limit: o.MaxFindings, demandsMonotonic: o.DemandMonotonic || slices.ContainsFunc(r.Faults, isRandom)}
 	j.attribute(o.within(d.detect(rules, runRules)))
 	j.word(v)
+	v.Incidents = slices.DeleteFunc(j.incidents(), func(x Incident) bool { return o.To > 0 && (x.At > o.To || x.Until < o.From) })
 	if v.Disturbed != "" {
 		v.Stalled = longestStall(r)
 	}
@@ -74,13 +75,13 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 	return v, nil
 }
 
-// within removes the incidents outside the period of the options. Doubts concern the whole run.
-func (o Options) within(found map[string][]*incident) map[string][]*incident {
+// within removes the clues outside the period of the options. Doubts concern the whole run.
+func (o Options) within(found map[string][]*clue) map[string][]*clue {
 	if o.To == 0 {
 		return found
 	}
 	for rule, all := range found {
-		found[rule] = slices.DeleteFunc(all, func(x *incident) bool { return x.ID != NoConclusion && (x.At > o.To || x.At+x.Lasted < o.From) })
+		found[rule] = slices.DeleteFunc(all, func(x *clue) bool { return x.ID != NoConclusion && (x.At > o.To || x.At+x.Lasted < o.From) })
 	}
 	return found
 }
@@ -99,7 +100,7 @@ type judge struct {
 	r         *facts.Run
 	limit     int
 	findings  []Finding
-	doubts    []*incident         // all reasons why the run is inconclusive, also those beyond the limit
+	doubts    []*clue             // all reasons why the run is inconclusive, also those beyond the limit
 	kinds     map[string]*perKind // by Finding.Kind
 	overtaken map[int64]bool      // by grant: another grant got the lock before this grant's promise ended
 	named     []*history.Event    // events that the text of the next finding mentions
@@ -107,10 +108,10 @@ type judge struct {
 
 // doubted reports whether the run has a doubt of this kind.
 func (j *judge) doubted(kind doubtKind) bool {
-	return slices.ContainsFunc(j.doubts, func(x *incident) bool { return x.doubt&kind != 0 })
+	return slices.ContainsFunc(j.doubts, func(x *clue) bool { return x.doubt&kind != 0 })
 }
 
 // prevented reports whether the run is inconclusive only because a step of its scenario never came.
 func (j *judge) prevented() bool {
-	return j.doubted(missed) && !slices.ContainsFunc(j.doubts, func(x *incident) bool { return x.doubt&unmet == 0 })
+	return j.doubted(missed) && !slices.ContainsFunc(j.doubts, func(x *clue) bool { return x.doubt&unmet == 0 })
 }

@@ -63,7 +63,7 @@ func failedIn(r *facts.Run, l *facts.Lock, v facts.Vacancy) [][]*facts.Op {
 
 func (d *detector) lockout(l *facts.Lock, v facts.Vacancy, tries []*facts.Op) {
 	first, last := tries[0].Call, tries[len(tries)-1].Ret
-	f := incident{ID: Lockout, why: election(d.r), At: first.T, Lasted: last.T - first.T, Count: len(tries), Events: seqs(first, last)}
+	f := clue{ID: Lockout, why: election(d.r), At: first.T, Lasted: last.T - first.T, Count: len(tries), Events: seqs(first, last)}
 	failures := slices.DeleteFunc(slices.Clone(tries), func(o *facts.Op) bool { return o.Result() == history.Refused })
 	if lostFunctions(d.r, tries[len(tries)-1]) {
 		f.why = functionsLost
@@ -93,7 +93,7 @@ func election(r *facts.Run) circumstance {
 	return plain
 }
 
-func (j *judge) tellLockout(l *facts.Lock, v facts.Vacancy, f incident, tries, failures []*facts.Op) string {
+func (j *judge) tellLockout(l *facts.Lock, v facts.Vacancy, f clue, tries, failures []*facts.Op) string {
 	first, last := tries[0].Call, tries[len(tries)-1].Ret
 	who, until := "nobody got", ""
 	if len(grantsAfter(l, facts.Pos(first))) > len(grantsAfter(l, facts.Pos(last))) && countsPermits(j.r) {
@@ -175,7 +175,7 @@ func (d *detector) sleepingWaiters(l *facts.Lock) {
 			if d.r.Permits() > 1 && restartedEmpty(d.r, facts.Pos(o.Call), d.r.ReturnPos(o)) {
 				why = permitsLost
 			}
-			d.add(incident{ID: SleepingWaiter, why: why, At: from, Lasted: slept, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
+			d.add(clue{ID: SleepingWaiter, why: why, At: from, Lasted: slept, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
 				return fmt.Sprintf("%s went on waiting for %s although %s. It began to wait at %s, and the lock was free from %s on",
 					o.Call.Host, ms(slept), free(j.r, j.name(l.Name), v), j.at(o.Call), ms(from))
 			})

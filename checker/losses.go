@@ -43,7 +43,7 @@ func (d *detector) foreignChanges(l *facts.Lock) {
 			continue
 		}
 		told[o] = true
-		f := incident{ID: id, At: x.Event.T}
+		f := clue{ID: id, At: x.Event.T}
 		if g := lastGrantOf(d.r, l, o.host, facts.Pos(x.Event)); g != nil {
 			f.Grants, f.Events = append(f.Grants, g.ID()), seqs(g.Ret())
 		}
@@ -98,7 +98,7 @@ func (d *detector) earlyLosses(l *facts.Lock) {
 		if x.cause == CauseForeignRelease || x.cause == CauseOverwrite || !g.PromisedAt(facts.Pos(x.t.End)) { // foreignChanges reports these losses
 			continue
 		}
-		f := incident{
+		f := clue{
 			ID: EarlyLoss, Cause: x.cause, Grants: ids(g), Events: seqs(g.Ret(), x.t.End), At: x.t.End.T,
 			Lasted: x.t.Remaining(), why: lostThrough(x.cause),
 		}
@@ -159,7 +159,7 @@ func (d *detector) reacquires(l *facts.Lock) {
 }
 
 func (d *detector) reacquired(g, h *facts.Grant, e *facts.Op) {
-	f := incident{ID: SilentReacquire, Grants: ids(g, h), Events: seqs(g.Ret(), h.Ret(), e.Ret), At: e.Ret.T}
+	f := clue{ID: SilentReacquire, Grants: ids(g, h), Events: seqs(g.Ret(), h.Ret(), e.Ret), At: e.Ret.T}
 	d.add(f, func(j *judge) string { return j.tellReacquire(g, h, e) })
 }
 

@@ -10,23 +10,10 @@ import (
 // This file finds the masters behind a double grant. Only a master runs the command of a host, so the record shows
 // them. Sentinels announce a master up to seconds after it has begun to give the lock.
 
-// masterOf returns the node that last gave or renewed the lock of g up to a position, or "".
-func masterOf(g *facts.Grant, p int64) (node string) {
-	var last int64
-	for _, t := range g.Tenures {
-		for _, e := range t.Terms {
-			if !facts.ByNobody(e) && facts.Earliest(e) <= p && e.Seq > last {
-				node, last = t.Node, e.Seq
-			}
-		}
-	}
-	return node
-}
-
 // mastersOf returns the masters of two grants when the second one began. differ is false if one is unknown.
 func mastersOf(r *facts.Run, g1, g2 *facts.Grant) (first, second string, differ bool) {
 	p := max(g1.Returned(), g2.Returned())
-	first, second = masterOf(g1, p), masterOf(g2, p)
+	first, second = g1.MasterAt(p), g2.MasterAt(p)
 	return first, second, r.FailsOver() && first != "" && second != "" && first != second
 }
 

@@ -42,7 +42,7 @@ func (d *detector) falseLosses(l *facts.Lock) {
 		if !fresh || guessed || isTrue || disturbedBefore(d.r, g.Host, told) {
 			continue
 		}
-		d.add(incident{ID: FalseLoss, Grants: ids(g), At: told.T, Events: seqs(g.Ret(), told)}, func(j *judge) string {
+		d.add(clue{ID: FalseLoss, Grants: ids(g), At: told.T, Events: seqs(g.Ret(), told)}, func(j *judge) string {
 			return fmt.Sprintf("%s took %s for lost at %s, although its lease had %s left. It had got it at %s, after an acquire that took %s",
 				g.Host, j.name(l.Name), j.at(told), ms(left), j.at(g.Ret()), ms(g.Acquire.Took()))
 		})
@@ -67,7 +67,7 @@ func (d *detector) lapses(l *facts.Lock) {
 		if stalledBetween(d.r, ended-d.r.TTL(g), ended+d.r.Tolerance.StallLag) > d.r.Tolerance.Delay/2 {
 			continue
 		}
-		d.add(incident{ID: FalseLease, Grants: ids(g), At: ended, until: stop.T, Events: seqs(g.Ret(), stop)}, func(j *judge) string {
+		d.add(clue{ID: FalseLease, Grants: ids(g), At: ended, until: stop.T, Events: seqs(g.Ret(), stop)}, func(j *judge) string {
 			return fmt.Sprintf("%s relied on %s until %s, but its lease had run out %s before. Its library renews it, and nothing kept the renewals away",
 				g.Host, j.name(l.Name), j.at(stop), ms(stop.T-ended))
 		})
@@ -92,7 +92,7 @@ func (d *detector) lateSignals(l *facts.Lock) {
 		if !isLate || disturbedBefore(d.r, g.Host, told, history.DelaysMessages, history.BreaksConnections, history.CutsLinks, history.RefusesWrites) {
 			continue
 		}
-		d.add(incident{ID: FalseLease, Grants: ids(g), At: ended, until: told.T, Events: seqs(g.Ret(), told)}, func(j *judge) string {
+		d.add(clue{ID: FalseLease, Grants: ids(g), At: ended, until: told.T, Events: seqs(g.Ret(), told)}, func(j *judge) string {
 			return fmt.Sprintf("%s relied on %s for %s after its lease had run out. Its library reported the loss at %s",
 				g.Host, j.name(l.Name), ms(told.T-ended), j.at(told))
 		})
@@ -150,7 +150,7 @@ func (d *detector) crashes(l *facts.Lock) {
 		if x.Result == history.OK || d.r.Killer(x) != nil || !faulted || l != d.r.Locks[0] {
 			continue
 		}
-		d.add(incident{ID: Crash, At: x.T, Events: seqs(x)}, func(j *judge) string {
+		d.add(clue{ID: Crash, At: x.T, Events: seqs(x)}, func(j *judge) string {
 			return strings.TrimSuffix(fmt.Sprintf("the process of %s ended by itself at %s, after a fault: %s", x.Host, j.at(x), x.Text), ": ")
 		})
 		return

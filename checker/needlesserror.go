@@ -25,7 +25,7 @@ func (d *detector) needlessErrors(l *facts.Lock) {
 			continue
 		}
 		told[o.Call.Do] = true
-		d.add(incident{ID: NeedlessError, At: o.Ret.T, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
+		d.add(clue{ID: NeedlessError, At: o.Ret.T, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
 			return fmt.Sprintf("the %s of %s failed at %s, without any fault: %s", o.Call.Do, o.Call.Host, j.at(o.Ret), o.Ret.Text)
 		})
 	}

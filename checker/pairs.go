@@ -30,7 +30,7 @@ func (d *detector) doubleGrants(l *facts.Lock) {
 		}
 		from, to, _ := facts.Overlap(g1.Promise, g2.Promise)
 		cause, lost := cause(d.r, g1, g2, from.Pos)
-		f := incident{
+		f := clue{
 			ID: DoubleGrant, Cause: cause, why: lostThrough(cause), Grants: ids(g1, g2), overtaken: ids(g1),
 			Events: seqs(g1.Ret(), g2.Ret()), At: from.T, Lasted: to.T - from.T,
 		}
@@ -48,7 +48,7 @@ func (d *detector) doubleGrants(l *facts.Lock) {
 	d.countMore(more)
 }
 
-// countMore adds the overlaps beyond the limit to the last incident. Their causes are not examined.
+// countMore adds the overlaps beyond the limit to the last clue. Their causes are not examined.
 func (d *detector) countMore(more int) {
 	if n := len(d.found); n > 0 {
 		d.found[n-1].more = more
@@ -73,7 +73,7 @@ func (d *detector) staleHolders(l *facts.Lock) {
 			g1, g2 = g2, g1
 		}
 		from, to, _ := facts.Overlap(g1.Belief, g2.Belief)
-		f := incident{
+		f := clue{
 			ID: StaleHolder, Grants: ids(g1, g2),
 			Events: seqs(g1.Ret(), g2.Ret(), to.Event), At: from.T, Lasted: to.T - from.T,
 		}

@@ -27,7 +27,7 @@ func (d *detector) hastyWaiters(l *facts.Lock) {
 		if !hasty || slices.ContainsFunc(d.r.Faults, hindered) {
 			continue
 		}
-		d.add(incident{ID: Lockout, At: o.Ret.T, Count: 1, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
+		d.add(clue{ID: Lockout, At: o.Ret.T, Count: 1, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
 			return fmt.Sprintf("%s stopped waiting for %s after %s, although it was asked to wait for %s. It began to wait at %s",
 				o.Call.Host, j.name(l.Name), ms(o.Took()), ms(o.Call.Wait), j.at(o.Call))
 		})
@@ -49,7 +49,7 @@ func (d *detector) overstays(l *facts.Lock) {
 		if o.Took() <= limit || o.Took()-stalledFor(d.r, o, "") <= limit || disturbedBefore(d.r, o.Call.Host, o.Ret) {
 			continue
 		}
-		d.add(incident{ID: Overstay, At: o.Ret.T, Lasted: o.Took() - o.Call.Wait, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
+		d.add(clue{ID: Overstay, At: o.Ret.T, Lasted: o.Took() - o.Call.Wait, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {
 			return fmt.Sprintf("%s waited for %s for %s, although it was asked to wait for %s at most. It began to wait at %s",
 				o.Call.Host, j.name(l.Name), ms(o.Took()), ms(o.Call.Wait), j.at(o.Call))
 		})
@@ -77,7 +77,7 @@ func (d *detector) hangs(l *facts.Lock) {
 		lasted := d.r.TimeOf(end) - max(calm, o.Call.T+o.Call.Wait)
 		open := o.Call.Lock == l.Name && o.Ret == nil && d.r.EndedIn(o) == nil
 		if open && lasted > d.r.Tolerance.Wedge+d.r.Tolerance.Reconnect {
-			d.add(incident{ID: Wedge, At: o.Call.T, Lasted: lasted, Events: seqs(o.Call)}, func(j *judge) string {
+			d.add(clue{ID: Wedge, At: o.Call.T, Lasted: lasted, Events: seqs(o.Call)}, func(j *judge) string {
 				when := "after " + ms(lasted)
 				if calm > o.Call.T+o.Call.Wait {
 					when = ms(lasted) + " after the last fault"
@@ -101,7 +101,7 @@ func (d *detector) runaways(l *facts.Lock) {
 		}
 		for _, o := range d.r.Ops {
 			if o.Call.Op == note.Op && o.Call.Lock == l.Name {
-				d.add(incident{ID: Wedge, At: note.T, Events: seqs(o.Call, note)}, func(j *judge) string {
+				d.add(clue{ID: Wedge, At: note.T, Events: seqs(o.Call, note)}, func(j *judge) string {
 					return fmt.Sprintf("the %s of %s %s, so the schedule was ended. It was called at %s", o.Call.Do, o.Call.Host, note.Text, j.at(o.Call))
 				})
 			}

@@ -24,7 +24,7 @@ func (d *detector) staleWrites(l *facts.Lock) {
 		}
 		if g2 := d.r.Superseded(e); g2 != nil {
 			unseen := top == nil || !facts.IsLater(top, e.Grant) || facts.Holds(e) && e.Grant.Token() > g2.Token()
-			f := incident{
+			f := clue{
 				ID: StaleWrite, why: protection(d.r, l, StaleWrite), Grants: ids(e.Grant, g2), unseen: unseen,
 				Events: seqs(e.Grant.Ret(), g2.Ret(), e.Op.Call, e.Op.Ret), At: e.Op.Call.T,
 			}
@@ -65,11 +65,11 @@ func (d *detector) lostUpdates(l *facts.Lock) {
 		above, value = e, e.Event.Value
 	}
 	for _, w := range x.Unledgered {
-		f := incident{ID: LostUpdate, why: unledgered, Grants: []int64{w.Grant()}, Count: max(x.Missing(), 1), Events: seqs(w.Call, w.Ret), At: w.Ret.T}
+		f := clue{ID: LostUpdate, why: unledgered, Grants: []int64{w.Grant()}, Count: max(x.Missing(), 1), Events: seqs(w.Call, w.Ret), At: w.Ret.T}
 		d.add(f, func(j *judge) string { return j.tellUnledgered(w) })
 	}
 	if missing := x.Missing(); missing > 0 && len(d.found) == 0 {
-		f := incident{ID: LostUpdate, why: protection(d.r, l, LostUpdate), Count: missing, At: d.r.End().T, Events: seqs(x.Final)}
+		f := clue{ID: LostUpdate, why: protection(d.r, l, LostUpdate), Count: missing, At: d.r.End().T, Events: seqs(x.Final)}
 		d.add(f, func(j *judge) string { return j.tellMissing(x, missing) })
 	}
 }
@@ -77,7 +77,7 @@ func (d *detector) lostUpdates(l *facts.Lock) {
 // overwritten adds a finding for the write e, which does not continue from the value of the previous
 // write. The parameter above is that previous write, or nil if e is the first.
 func (d *detector) overwritten(l *facts.Lock, above, e *facts.Entry) {
-	f := incident{ID: LostUpdate, why: protection(d.r, l, LostUpdate), Count: l.Resource.Missing(), Events: seqs(e.Op.Call, e.Op.Ret, e.Event), At: e.Op.Call.T}
+	f := clue{ID: LostUpdate, why: protection(d.r, l, LostUpdate), Count: l.Resource.Missing(), Events: seqs(e.Op.Call, e.Op.Ret, e.Event), At: e.Op.Call.T}
 	if above != nil {
 		f.Events = seqs(above.Op.Ret, e.Op.Call, e.Op.Ret, above.Event, e.Event)
 		f.Grants = append(f.Grants, above.Op.Grant())
@@ -95,7 +95,7 @@ func (d *detector) invariants(l *facts.Lock) {
 			if after <= before {
 				continue
 			}
-			f := incident{ID: i.ID, why: protection(d.r, l, i.ID), Grants: []int64{e.Op.Grant()}, Events: seqs(e.Op.Call, e.Op.Ret, e.Event), At: e.Op.Call.T}
+			f := clue{ID: i.ID, why: protection(d.r, l, i.ID), Grants: []int64{e.Op.Grant()}, Events: seqs(e.Op.Call, e.Op.Ret, e.Event), At: e.Op.Call.T}
 			write := e // a captured e would be allocated for every write
 			d.add(f, func(j *judge) string { return words + j.tellWriter(write, nil) })
 		}
@@ -119,7 +119,7 @@ func (d *detector) excessHolders(l *facts.Lock) {
 			slices.Sort(others)
 			got := d.r.EventAt(s.Start)
 			_, words := i.Broken(int64(len(open) + 1))
-			f := incident{ID: i.ID, why: protection(d.r, l, i.ID), Grants: []int64{got.Grant}, Events: seqs(events...), At: got.T}
+			f := clue{ID: i.ID, why: protection(d.r, l, i.ID), Grants: []int64{got.Grant}, Events: seqs(events...), At: got.T}
 			d.add(f, func(j *judge) string {
 				return fmt.Sprintf("%s: %s got a slot at %s, while %s still held theirs", words, got.Host, j.at(got), strings.Join(others, " and "))
 			})
@@ -180,7 +180,7 @@ func (d *detector) refusedHolders(l *facts.Lock) {
 		if form := d.r.Form; form.HasOwnRule() && form.Fence.Equal == workload.EqualOwn && top.Grant == e.Grant {
 			continue // the fence accepts this token, so the workload's own rule refused the operation
 		}
-		f := incident{ID: RefusedHolder, Grants: ids(e.Grant), Events: seqs(e.Grant.Ret(), e.Op.Call, e.Op.Ret), At: e.Op.Ret.T}
+		f := clue{ID: RefusedHolder, Grants: ids(e.Grant), Events: seqs(e.Grant.Ret(), e.Op.Call, e.Op.Ret), At: e.Op.Ret.T}
 		switch top.Grant {
 		case nil:
 		case e.Grant:

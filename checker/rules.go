@@ -2,7 +2,7 @@ package checker
 
 import "lockchaos/checker/facts"
 
-// rule reads the facts of one lock, and adds an incident for each thing that went wrong. Its comment
+// rule reads the facts of one lock, and adds a clue for each thing that went wrong. Its comment
 // describes the finding for docs/findings.md, in a paragraph that starts with the finding and a colon.
 type rule struct {
 	name string
@@ -70,5 +70,5 @@ var runRules = []runRule{
 	{10, (*detector).doubtOracles},
 }
 
-// wholeRun is the name under which the incidents of all runRules are collected.
+// wholeRun is the name under which the clues of all runRules are collected.
 const wholeRun = "whole run"

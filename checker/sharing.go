@@ -92,7 +92,7 @@ func crowds(r *facts.Run, intervals []facts.Interval) []crowd {
 // claimedTwice finds more running leases than the lock admits.
 func (d *detector) claimedTwice(l *facts.Lock) {
 	for _, c := range crowds(d.r, l.Promises) {
-		f, since, last := c.incident(DoubleGrant), c.from.Pos, c.grants[len(c.grants)-1]
+		f, since, last := c.clue(DoubleGrant), c.from.Pos, c.grants[len(c.grants)-1]
 		for _, g := range c.grants {
 			since = min(since, g.Called())
 		}
@@ -131,7 +131,7 @@ func (d *detector) unseenSharing(l *facts.Lock) {
 		if faulted || slices.ContainsFunc(c.grants, func(g *facts.Grant) bool { return !early(g) }) {
 			continue
 		}
-		f := c.incident(DoubleGrant)
+		f := c.clue(DoubleGrant)
 		f.why = noServerFault
 		d.add(f, func(j *judge) string { return j.tellCrowd(l, c, "had") + ". No server ever kept the key of the lock" })
 		return
@@ -163,15 +163,15 @@ func serviceFailure(r *facts.Run, from, to int64) (cause string, by *facts.Fault
 func (d *detector) believedTwice(l *facts.Lock) {
 	for _, c := range crowds(d.r, l.Beliefs) {
 		if i := slices.IndexFunc(c.grants, func(g *facts.Grant) bool { return !g.PromisedAt(c.from.Pos) }); i >= 0 {
-			d.add(c.incident(StaleHolder), func(j *judge) string {
+			d.add(c.clue(StaleHolder), func(j *judge) string {
 				return j.tellCrowd(l, c, "relied on") + ". " + capital(j.tellKept(c.grants[i], c.from.Pos))
 			})
 		}
 	}
 }
 
-func (c crowd) incident(id string) incident {
-	return incident{ID: id, Grants: ids(c.grants...), At: c.from.T, Lasted: c.to.T - c.from.T}
+func (c crowd) clue(id string) clue {
+	return clue{ID: id, Grants: ids(c.grants...), At: c.from.T, Lasted: c.to.T - c.from.T}
 }
 
 // tellCrowd describes a crowd. did says what its hosts did with the lock.
@@ -216,7 +216,7 @@ func (d *detector) claimedLosses(l *facts.Lock) {
 				break // refusedReentries reports the cause
 			}
 			if _, by := serviceFailure(d.r, g.Called(), facts.Pos(o.Ret)); by == nil {
-				f := incident{ID: EarlyLoss, why: noServerFault, Grants: ids(g), At: o.Ret.T, Lasted: end - o.Ret.T}
+				f := clue{ID: EarlyLoss, why: noServerFault, Grants: ids(g), At: o.Ret.T, Lasted: end - o.Ret.T}
 				d.add(f, func(j *judge) string {
 					return fmt.Sprintf("the %s of %s found %s gone at %s, %s before the end of its lease. %s had got it at %s",
 						o.Call.Do, g.Host, j.name(l.Name), j.at(o.Ret), ms(f.Lasted), g.Host, j.at(g.Ret()))
@@ -235,7 +235,7 @@ func (d *detector) refusedReentries(l *facts.Lock) {
 			refused := o.Call.Do == history.Reenter && o.Result() == history.Gone
 			if refused && g.PromisedAt(facts.Pos(o.Ret)-1) && !d.r.Troubled(g, o) {
 				got := g.Ret() // a captured g would be allocated for every grant
-				d.add(incident{ID: RefusedHolder, why: reentry, Grants: ids(g), At: o.Ret.T}, func(j *judge) string {
+				d.add(clue{ID: RefusedHolder, why: reentry, Grants: ids(g), At: o.Ret.T}, func(j *judge) string {
 					return fmt.Sprintf("%s could not enter %s again at %s, although it held it. It had got it at %s", got.Host, j.name(l.Name), j.at(o.Ret), j.at(got))
 				})
 			}

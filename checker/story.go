@@ -45,7 +45,7 @@ func (j *judge) at(e *history.Event) string {
 	return ms(e.T)
 }
 
-func (j *judge) tellDoubleGrant(g1, g2 *facts.Grant, f incident, lost *facts.Tenure) string {
+func (j *judge) tellDoubleGrant(g1, g2 *facts.Grant, f clue, lost *facts.Tenure) string {
 	return fmt.Sprintf("%s and %s both had %s for %s%s. %s got it at %s, %s at %s",
 		g1.Host, g2.Host, j.name(g1.Lock), ms(f.Lasted), j.tellCause(g1, g2, f.Cause, lost), g1.Host, j.at(g1.Ret()), g2.Host, j.at(g2.Ret()))
 }
@@ -373,7 +373,7 @@ func (j *judge) tellReacquire(g, h *facts.Grant, e *facts.Op) string {
 		g.Host, j.name(g.Lock), how, h.Host, g.Host, j.at(g.Ret()), h.Host, j.at(h.Ret()))
 }
 
-func (j *judge) tellOrphan(l *facts.Lock, f incident, why string) string {
+func (j *judge) tellOrphan(l *facts.Lock, f clue, why string) string {
 	s := fmt.Sprintf("no worker used %s for %s, but %s refused", j.name(l.Name), ms(f.Lasted), plural.Either(f.Count, "acquire was", "acquires were"))
 	if f.ID == Wedge {
 		s = fmt.Sprintf("nobody got %s for %s, until the end of the run: %s refused", j.name(l.Name), ms(f.Lasted), plural.Either(f.Count, "acquire was", "acquires were"))

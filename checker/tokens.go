@@ -60,7 +60,7 @@ func (d *detector) twins(minted []*facts.Grant, told map[facts.Pair]bool) {
 }
 
 func (d *detector) regression(g1, g2 *facts.Grant) {
-	f := incident{ID: TokenRegression, why: lowToken(d.r, g1, g2), Grants: ids(g1, g2), Events: seqs(g1.Ret(), g2.Ret()), At: g2.Got()}
+	f := clue{ID: TokenRegression, why: lowToken(d.r, g1, g2), Grants: ids(g1, g2), Events: seqs(g1.Ret(), g2.Ret()), At: g2.Got()}
 	d.add(f, func(j *judge) string { return j.tellRegression(g1, g2) })
 }
 

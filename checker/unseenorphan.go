@@ -39,7 +39,7 @@ func (d *detector) unseenOrphans(l *facts.Lock) {
 	if isBrief || isLockout {
 		return
 	}
-	f := incident{ID: Orphan, At: failed.Ret.T, Lasted: lasted, Count: len(refused), Events: seqs(failed.Ret, refused[0].Ret, last.Ret)}
+	f := clue{ID: Orphan, At: failed.Ret.T, Lasted: lasted, Count: len(refused), Events: seqs(failed.Ret, refused[0].Ret, last.Ret)}
 	d.add(f, func(j *judge) string {
 		return j.tellOrphan(l, f, "the acquire of "+failed.Call.Host+" had failed after a lost or late reply")
 	})

@@ -132,6 +132,9 @@ type Verdict struct {
 	Resource Outcome `json:"resource"`
 
 	Findings []Finding `json:"findings"`
+	// Incidents has each time at which workers had a lock together, in order. An election has none, and neither has a
+	// verdict of 0.10.0 or earlier.
+	Incidents []Incident `json:"incidents,omitzero"`
 	// Reasons say why the run is inconclusive.
 	Reasons []string `json:"reasons,omitempty"`
 	// Basis is set if the verdict does not rest on the record of the servers, and says why.

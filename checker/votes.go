@@ -34,7 +34,7 @@ func (d *detector) keptVotes(l *facts.Lock) {
 		if o.Call.Do == history.Acquire {
 			what = "its failed acquire"
 		}
-		f := incident{ID: Orphan, why: voteKept, At: o.Ret.T, Lasted: l.Acquires[i].Ret.T - o.Ret.T, Events: seqs(t.Set, o.Ret)}
+		f := clue{ID: Orphan, why: voteKept, At: o.Ret.T, Lasted: l.Acquires[i].Ret.T - o.Ret.T, Events: seqs(t.Set, o.Ret)}
 		d.add(f, func(j *judge) string {
 			return fmt.Sprintf("%s left its lock on %s after %s at %s, although it could reach this node. No other worker can get the vote of %[2]s until the lease ends",
 				t.Host, t.Node, what, j.at(o.Ret))
@@ -65,7 +65,7 @@ func (d *detector) awaitedMinority(l *facts.Lock) {
 		if !isSlow || !isLong || isUsedBetween(l, o.Call, outage.Heal) {
 			continue
 		}
-		d.add(incident{ID: Lockout, At: from, Lasted: lasted, Events: seqs(o.Call, outage.Heal)}, func(j *judge) string {
+		d.add(clue{ID: Lockout, At: from, Lasted: lasted, Events: seqs(o.Call, outage.Heal)}, func(j *judge) string {
 			return fmt.Sprintf("nobody got %s for %s, although no worker had it. A majority of the nodes could be reached, and %s had asked at %s",
 				j.name(l.Name), ms(lasted), o.Call.Host, j.at(o.Call))
 		})

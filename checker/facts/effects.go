@@ -30,7 +30,7 @@ func (r *Run) Effects(l *Lock) []Effect {
 		return all
 	}
 	for _, g := range l.Grants {
-		for _, o := range append(slices.Clone(g.Reads), g.writes...) {
+		for _, o := range append(slices.Clone(g.Reads), g.Writes...) {
 			if res := o.Result(); res == history.OK || res == history.Refused {
 				all = append(all, Effect{g, o, o.Ret.Value, Pos(o.Call), Pos(o.Ret), o.Call.Do, res == history.OK})
 			}

@@ -16,7 +16,7 @@ type Grant struct {
 
 	Extends, Checks, Releases []*Op // in the order of their calls
 	Nested                    []*Op // re-entries and their releases
-	Reads, writes             []*Op
+	Reads, Writes             []*Op
 
 	lost *history.Event // the host reported that it has lost the lock
 	Gone *history.Event // from this event on, the host may be dead
@@ -68,6 +68,20 @@ func (g *Grant) PromisedAt(p int64) bool {
 	return includes(g.Promise, p)
 }
 
+// MasterAt returns the node that last gave or renewed the lock of g up to a position, or "". Only a master runs the
+// command of a host.
+func (g *Grant) MasterAt(p int64) (node string) {
+	var last int64
+	for _, t := range g.Tenures {
+		for _, e := range t.Terms {
+			if !ByNobody(e) && Earliest(e) <= p && e.Seq > last {
+				node, last = t.Node, e.Seq
+			}
+		}
+	}
+	return node
+}
+
 // Reader reports whether g may share the lock with other readers.
 func (g *Grant) Reader() bool { return g.Call().Mode == history.ModeRead }
 
@@ -103,7 +117,7 @@ func (g *Grant) attach(o *Op) {
 	case history.Read:
 		g.Reads = append(g.Reads, o)
 	case history.Write:
-		g.writes = append(g.writes, o)
+		g.Writes = append(g.Writes, o)
 	}
 }
 
@@ -198,7 +212,7 @@ func (r *Run) learnedOfLoss(end Edge) bool {
 // lastUse returns the last operation of g at the resource, or nil.
 func (g *Grant) lastUse() *Op {
 	var last *Op
-	for _, ops := range [][]*Op{g.Reads, g.writes} {
+	for _, ops := range [][]*Op{g.Reads, g.Writes} {
 		if n := len(ops); n > 0 && (last == nil || ops[n-1].Call.Seq > last.Call.Seq) {
 			last = ops[n-1]
 		}

@@ -178,6 +178,16 @@ func (r *Run) StallsIn(from, to time.Duration) []*history.Event {
 	return since[:sort.Search(len(since), func(i int) bool { return since[i].T > to })]
 }
 
+// LongestStall returns the longest time that one process has waited for a processor, within a period.
+func (r *Run) LongestStall(from, to time.Duration) (longest time.Duration) {
+	waits := map[string]time.Duration{}
+	for _, e := range r.StallsIn(from+1, to+r.Tolerance.StallLag-1) {
+		waits[e.Host+e.Node] += time.Duration(e.Value)
+		longest = max(longest, waits[e.Host+e.Node])
+	}
+	return longest
+}
+
 // TrespassesIn returns the trespasses of any host during an operation.
 func (r *Run) TrespassesIn(o *Op) []Trespass {
 	all := r.trespasses

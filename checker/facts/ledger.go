@@ -158,3 +158,26 @@ func (x *Resource) Found() int64 {
 func (x *Resource) Missing() int {
 	return int(max(x.Rules.Shown(x.Expected)-x.Rules.Shown(x.Found()), 0))
 }
+
+// Harm returns the number of updates that an accepted write has undone, plus 1 if it has broken a rule of the workload.
+// A late write that raises the value again gives a negative number.
+func (x *Resource) Harm(e *Entry) (n int64) {
+	if !x.Expires {
+		n = x.Rules.Shown(x.Next(e.Event.Before, e)) - x.Rules.Shown(e.Event.Value)
+	}
+	if x.BrokenRule(e) != "" {
+		n++
+	}
+	return n
+}
+
+// BrokenRule describes the damage of a write by the rules of the workload, or returns "".
+func (x *Resource) BrokenRule(e *Entry) string {
+	for _, rule := range x.Rules.Invariants {
+		before, _ := rule.Broken(e.Event.Before)
+		if after, words := rule.Broken(e.Event.Value); after > before && !rule.Cost {
+			return words
+		}
+	}
+	return ""
+}

@@ -28,3 +28,18 @@ func (r *Run) Working(l *Lock) []Interval {
 	}
 	return all
 }
+
+// Holds returns for each grant of the run how long it had a lock: until its valid lease or its work ended, whichever
+// was later.
+func (r *Run) Holds(l *Lock) []Interval {
+	all := make([]Interval, len(r.Grants))
+	for i, g := range r.Grants {
+		all[i] = Interval{Grant: i, Start: g.Returned(), End: g.Returned(), StartT: g.Got(), EndT: g.Got(), Shared: g.Reader()}
+	}
+	for _, s := range slices.Concat(r.Working(l), l.Promises) {
+		if hold := &all[s.Grant]; s.End > hold.End {
+			hold.End, hold.EndT = s.End, s.EndT
+		}
+	}
+	return all
+}

@@ -59,7 +59,7 @@ func shrinkCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&kind, "finding", "", "the finding to keep, such as double-grant/state-loss, or a cause of a hammer, such as lost-lock (default: the first cause in the report)")
+	cmd.Flags().StringVar(&kind, "finding", "", "the finding to keep, such as double-grant/state-loss, or a cause of a hammer, such as state-loss (default: the first cause in the report)")
 	cmd.Flags().IntVar(&seeds, "seeds", 10, "how many seeds to try for each smaller run")
 	cmd.Flags().IntVar(&budget, "runs", 3000, "the maximum number of runs to try")
 	return cmd
@@ -104,8 +104,8 @@ func (s *shrinking) open(path string) (err error) {
 	}
 	if k.Kind == "" {
 		k.Kind, err = s.saved.Finding()
-	} else if _, lacks := failure.Incidents(s.saved.Dir, k.Kind); lacks == nil {
-		k.Incidents = hammer.IncidentsIn
+	} else if found, lacks := failure.Incidents(s.saved.Dir, k.Kind); lacks == nil {
+		k.Kind, k.Incidents = found[0].Kind, hammer.IncidentsIn
 	} else if err = scenario.CheckFinding(k.Kind); err != nil {
 		err = fmt.Errorf("--finding: %w", err)
 	}

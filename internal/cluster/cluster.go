@@ -18,7 +18,7 @@ import (
 
 // Resource is the name of the node that stores the protected resource. It has links like every
 // other node, and holds no lock.
-const Resource = "resource"
+const Resource = history.Resource
 
 // Tokens is the name of the node that mints fencing tokens, if a separate service does that. It
 // holds no lock.

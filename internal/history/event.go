@@ -257,6 +257,12 @@ type Header struct {
 	Demand    Phases `json:"demand,omitzero"` // minimum numbers of acquires; with fewer, the lock was unavailable
 }
 
+// External is the Header.System of a lock that runs in an adapter.
+const External = "external"
+
+// Resource is the node that stores the protected resource.
+const Resource = "resource"
+
 // NewestModel is the Header.Model of new simulated runs.
 const NewestModel = 3
 

@@ -150,7 +150,7 @@ func (s System) With(o Options) System {
 }
 
 // External is the system name of the user's own host program.
-const External = "external"
+const External = history.External
 
 // added holds systems that are not built in.
 var (

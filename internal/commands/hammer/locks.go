@@ -117,7 +117,7 @@ func (c *Call) setupOf(l *lock) tally.Setup {
 		s.Settings = append(s.Settings, fmt.Sprintf("A try of redsync may take %s (default: a twentieth of the lease).", shortestTry))
 	}
 	if c.isRandom() && !l.target().FailsOver {
-		s.NotApplicable = []string{tally.SplitBrain.Name}
+		s.NotApplicable = []string{tally.Split.Name}
 	}
 	for _, k := range c.kinds {
 		if !k.AppliesTo(l.target()) {

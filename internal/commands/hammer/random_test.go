@@ -62,7 +62,7 @@ func TestRandomFaultsListCauses(t *testing.T) {
 	expect(t, c, results.ExitExpected, "3 min of random faults", "Each machine fails about every", "a server lost the lock", "no number here is a rate for production")
 	checkEvidence(t, c, dir)
 	l := c.result.Locks()[0]
-	for _, k := range []string{tally.PausedHolder.Name, tally.LostLock.Name} {
+	for _, k := range []string{tally.PausedHolder.Name, tally.StateLoss.Name} {
 		if e := l.Evidence(k); e.Run == "" || e.Fewest != nil {
 			t.Errorf("%s lacks its whole round:\n%s", k, said(t, c))
 		}
@@ -159,13 +159,13 @@ func TestRandomFaultsFindWhatNobodyStaged(t *testing.T) {
 		o.TTL = 8 * time.Second
 		c, _ := simulated(t, o, nil)
 		expect(t, c, results.ExitUnexpected, "a late command removed the lock", "the known bug late-release")
-		if x := c.result.Locks()[0].Example(tally.LateCommand.Name); x == nil || x.Lost == 0 {
+		if x := c.result.Locks()[0].Example(tally.StaleMessage.Name); x == nil || x.Lost == 0 {
 			t.Errorf("%s loses no update by a late command", lock)
 		}
 	}
 	c, _ := simulated(t, randomOptions(0, "redlock"), nil)
 	expect(t, c, results.ExitExpected)
-	if c.result.Locks()[0].Incidents(tally.LostLock.Name) == 0 {
+	if c.result.Locks()[0].Incidents(tally.StateLoss.Name) == 0 {
 		t.Error("Redlock never loses its lock")
 	}
 }

@@ -129,7 +129,7 @@ func (c *analyser) aimAt(g *facts.Grant, met []faults.Spec) []faults.Spec {
 		aimed.From = faults.On(step).StartingAt((g.Got() - shift).Round(time.Millisecond))
 		aimed.Hosts = asHolder(s.Hosts, g.Host)
 		if c.r.FailsOver() && s.By == 0 { // a clock must be set back on the same server
-			aimed.Nodes = asHolder(s.Nodes, nodeOf(g))
+			aimed.Nodes = asHolder(s.Nodes, g.MasterAt(g.Returned()))
 		}
 	}
 	return specs

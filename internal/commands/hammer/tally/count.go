@@ -53,7 +53,7 @@ func RunOf(h *history.History, s *scenario.Scenario) Run {
 	}
 	servers, name := len(s.NodeNames()), path.Base(s.Name)
 	// 0.9.0 marks a shrunk round only by its name.
-	isNamedAfterCause := slices.ContainsFunc(Causes(), func(k *plan.Kind) bool { return k.Name == name }) ||
+	isNamedAfterCause := slices.ContainsFunc(Causes(), func(k *plan.Kind) bool { return k.Name == checker.CauseNamed(name) }) ||
 		slices.ContainsFunc(checker.IDs(), func(id string) bool { return strings.HasPrefix(name, id) })
 	outlastsLease := func(work locks.Duration) bool { return outage.MayOverrun(work.D(), s.Lock.TTL.D()) }
 	return Run{
@@ -69,17 +69,14 @@ type analyser struct {
 	lock   *facts.Lock
 	faults []*fault
 
-	// hasFalseClaims is set if the checker has caught the client at a claim that the servers do not back.
-	hasFalseClaims bool
-
-	working, holds []facts.Interval
-	meter          *outage.Meter
-	away           []Absence
-	lastGrant      map[string]*facts.Grant // by worker
-	stuckFences    []*history.Event
-	silent         map[int64]bool // the acquires that asked no server
-	ending         ending
-	paced          map[int64]time.Duration // for how long chaos has held back an acquire
+	holds       []facts.Interval
+	meter       *outage.Meter
+	away        []Absence
+	lastGrant   map[string]*facts.Grant // by worker
+	stuckFences []*history.Event
+	silent      map[int64]bool // the acquires that asked no server
+	ending      ending
+	paced       map[int64]time.Duration // for how long chaos has held back an acquire
 }
 
 func newAnalyser(run Run) (*analyser, error) {
@@ -92,14 +89,11 @@ func newAnalyser(run Run) (*analyser, error) {
 		c.lock = r.Locks[0]
 	}
 	c.isRandom = c.isRandom || len(c.faults) > 0 && c.faults[0].kind == plan.Random
-	if c.Verdict == nil {
+	if c.Verdict == nil || c.Verdict.Incidents == nil { // a verdict of 0.10.0 has none
 		if c.Verdict, err = checker.JudgeRun(r, checker.Options{}); err != nil {
 			return nil, err
 		}
 	}
-	c.hasFalseClaims = slices.ContainsFunc(c.Verdict.Findings, func(f checker.Finding) bool {
-		return f.LibraryFault() && (f.ID == checker.NoGrant || f.ID == checker.FalseLease)
-	})
 	c.lastGrant = map[string]*facts.Grant{}
 	for _, g := range c.lock.Grants {
 		c.lastGrant[g.Host] = g
@@ -115,8 +109,7 @@ func newAnalyser(run Run) (*analyser, error) {
 			c.paced[e.Op] += time.Duration(e.Value)
 		}
 	}
-	c.working = r.Working(c.lock)
-	c.holds = c.findHolds()
+	c.holds = r.Holds(c.lock)
 	c.ending = c.findEnding()
 	c.away = c.absences()
 	return c, nil

@@ -88,7 +88,7 @@ func (c *analyser) findEnding() (x ending) {
 		}
 	}
 	x.isStuck = !hasFinished && c.lastWork() < quiet
-	switch stalled := c.stalled(quiet, end); {
+	switch stalled := c.r.LongestStall(quiet, end); {
 	case stalled <= (end-quiet)/10:
 		return x
 	case c.hasStuckFence(c.lastWork(), end): // the resource has proven that, however busy the machine was
@@ -123,7 +123,7 @@ func (c *analyser) findStarvation() (x ending) {
 	var unlucky []string
 	for _, worker := range slices.SortedFunc(maps.Keys(waits), byNumber) {
 		wait := waits[worker]
-		free := taken.Outside(wait).Length() - c.stalled(wait.From, wait.To)
+		free := taken.Outside(wait).Length() - c.r.LongestStall(wait.From, wait.To)
 		if free > certain*longest {
 			x.waiting = append(x.waiting, worker)
 		} else if free > suspicious*longest {

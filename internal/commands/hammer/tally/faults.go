@@ -59,8 +59,7 @@ func (c *analyser) moveBareMajorities() {
 	if c.r.Quorum() == 1 {
 		return
 	}
-	conflicts, _ := c.conflicts()
-	for _, x := range conflicts {
+	for _, x := range c.conflicts() {
 		if x.fault != nil && x.kind.WithBareMajority() != nil && c.hasBareMajority(x.first) {
 			x.fault.kind = x.kind.WithBareMajority()
 		}
@@ -164,7 +163,7 @@ func (c *analyser) isHindered(f *fault) bool {
 		most /= 2
 	}
 	isSlowRestart := strike.Does(history.EndsNode) && strike.Proved.T-strike.Start.T > most
-	return isSlowRestart || c.stalled(strike.Start.T, strike.Start.T+most) > most
+	return isSlowRestart || c.r.LongestStall(strike.Start.T, strike.Start.T+most) > most
 }
 
 // activeFault returns the latest fault that was active at some time in [from, to], or nil.

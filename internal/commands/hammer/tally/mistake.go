@@ -80,7 +80,7 @@ func (c *analyser) countMistakes(n *Counts) {
 			addByName(&n.Mistakes, m)
 		case f.ID != checker.DoubleGrant: // the table has a line for those of a stall
 			excused[m.Name]++
-			if excused[m.Name] == recurs || c.stalled(f.At-c.ttl(), f.At+f.Lasted) < c.r.Tolerance.Delay {
+			if excused[m.Name] == recurs || c.r.LongestStall(f.At-c.ttl(), f.At+f.Lasted) < c.r.Tolerance.Delay {
 				addByName(&n.Doubts, m)
 			}
 		}
@@ -142,7 +142,7 @@ func (c *analyser) mistakeOf(f checker.Finding) Mistake {
 	}
 	if c.isRandom {
 		words, _, _ = strings.Cut(words, " (fault ") // the checker names only the latest of several
-		words += c.activeWords(f.At, f.At)
+		words += activeWords(c.faultsBetween(f.At, f.At))
 	} else if i := slices.IndexFunc(c.faults, func(x *fault) bool { return c.actedBetween(x, f.At, f.At) }); i >= 0 {
 		words += ". The active fault: " + c.faults[i].kind.Noun
 	}
@@ -159,10 +159,11 @@ func (c *analyser) addTwoLeases(n *Counts, x *conflict) {
 	explains := func(m Mistake) bool {
 		return strings.HasPrefix(m.Name, checker.DoubleGrant) || m.Name == checker.ForeignRelease
 	}
-	m := Mistake{Name: checker.DoubleGrant, Words: c.twoHolders(x), Run: c.Dir, From: x.from, To: x.to}
+	how, _, _ := strings.Cut(x.Words, ". ")
+	m := Mistake{Name: checker.DoubleGrant, Words: how + ", although no server had failed", Run: c.Dir, From: x.from, To: x.to}
 	switch {
 	case slices.ContainsFunc(n.Mistakes, explains):
-	case c.doubleGrant(x.pair).Excused:
+	case x.Excused:
 		addByName(&n.Doubts, m)
 	default:
 		addByName(&n.Mistakes, m)

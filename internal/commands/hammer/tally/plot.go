@@ -73,7 +73,7 @@ func (c *analyser) plot() Plot {
 		t, value := c.r.TimeOfEffect(e), c.r.Rules.Shown(e.Event.Value)
 		point := at(t)
 		point[0], point[1] = int64(i+1), value
-		if c.harm(e) > 0 {
+		if c.lock.Resource.Harm(e) > 0 {
 			p.Wrong = append(p.Wrong, [2]int64{t.Milliseconds(), value})
 		}
 	}

@@ -60,7 +60,7 @@ func (c *analyser) countRandom(n *Counts) {
 	if longest := c.meter.Longest().Lost; longest > 0 {
 		n.Outage = Outage{longest, plan.Random.Name}
 	}
-	if wasBusy := c.stalled(0, c.workEnd()) > c.workEnd()/10; wasBusy || c.CutShort {
+	if wasBusy := c.r.LongestStall(0, c.workEnd()) > c.workEnd()/10; wasBusy || c.CutShort {
 		return
 	}
 	x.Undisturbed = 1
@@ -168,7 +168,9 @@ func (l *Lock) FirstEvidence() (all []*Evidence) {
 		kinds = append(kinds, m.Name)
 	}
 	for _, k := range Causes() {
-		kinds = append(kinds, k.Name)
+		if !slices.Contains(kinds, k.Name) { // foreign-release is both
+			kinds = append(kinds, k.Name)
+		}
 	}
 	for _, kind := range kinds {
 		if i := slices.IndexFunc(l.Rows, func(row *Row) bool { return row.EvidenceOf(kind) != nil }); i >= 0 {

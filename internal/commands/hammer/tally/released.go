@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/checker"
 	"lockchaos/checker/facts"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/remedy"
@@ -57,6 +58,31 @@ func (c *Counts) fillIn() {
 	for kind, n := range c.Faults {
 		c.Broken[kind] = min(n, c.Incidents[kind].N)
 	}
+}
+
+// renameCauses gives the causes of 0.10.0 and earlier their names of today.
+func (row *Row) renameCauses() {
+	row.Incidents = withRenamedKeys(row.Incidents)
+	if row.Random != nil {
+		row.Random.With = withRenamedKeys(row.Random.With)
+	}
+	for i, x := range row.Examples {
+		row.Examples[i].Kind = checker.CauseNamed(x.Kind)
+	}
+	for _, e := range row.Evidence {
+		e.Kind = checker.CauseNamed(e.Kind)
+	}
+	for i, name := range row.NotApplicable {
+		row.NotApplicable[i] = checker.CauseNamed(name)
+	}
+}
+
+func withRenamedKeys[T any](byCause map[string]T) map[string]T {
+	renamed := map[string]T{}
+	for name, x := range byCause {
+		renamed[checker.CauseNamed(name)] = x
+	}
+	return renamed
 }
 
 // RedsyncWaits explains an outage of redsync.

@@ -316,6 +316,9 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 		if r.Method == 0 {
 			row.fillIn()
 		}
+		if r.CountsStandstills() {
+			row.renameCauses()
+		}
 	}
 	return nil
 }

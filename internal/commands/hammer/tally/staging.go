@@ -268,31 +268,6 @@ func keep[T any](d *Journal, list []T, entry T) []T {
 }
 
 // overlap spans the grants that went to a second holder.
-func (x *conflict) overlap() Overlap {
-	first, last := x.rival.Got(), x.rival.Got()
-	for g := range x.rivals {
-		first, last = min(first, g.Got()), max(last, g.Got())
-	}
-	return Overlap{Span{first, last - first}, len(x.rivals), x.lost}
-}
-
-// episodes joins overlaps that follow each other closely, as with two primaries.
-func (c *analyser) episodes(pairs []pair) periods {
-	var all []period
-	for _, p := range pairs {
-		all = append(all, period{From: p.rival.Got(), To: p.rival.Got() + max(2*time.Second, c.ttl())})
-	}
-	return facts.Merged(all)
-}
-
-// unseenCause returns the cause of an overlap on the user's own Redis.
-func (c *analyser) unseenCause(p pair, hold facts.Interval, episodes periods) cause {
-	if hold.EndT-hold.StartT > c.ttl() && p.rival.Got()-hold.StartT > c.ttl() {
-		return c.lateByItself(p.first, hold, p.rival.Got())
-	}
-	return cause{kind: Unseen, episode: slices.IndexFunc(episodes, func(e period) bool { return e.To >= p.rival.Got() })}
-}
-
 // FailoverMet returns the kind of failover that the stranded workers of a lock behave like: they hang, or get errors.
 func (l *Lock) FailoverMet() *plan.Kind {
 	for _, x := range l.Interruptions() {

@@ -132,7 +132,7 @@ func (c *analyser) stoppages(answers []Answer) (all []Stoppage) {
 // isOnlyStall reports whether this machine stalled for most of a time, and no new connection met a problem in it.
 func (c *analyser) isOnlyStall(p period, answers []Answer) bool {
 	showsProblem := func(a Answer) bool { return a.Cause != "" && a.From < p.To && p.From < a.From+a.Length }
-	return c.stalled(p.From, p.To) > p.Length()/2 && !slices.ContainsFunc(answers, showsProblem)
+	return c.r.LongestStall(p.From, p.To) > p.Length()/2 && !slices.ContainsFunc(answers, showsProblem)
 }
 
 func (c *analyser) lastReturn() (last time.Duration) {

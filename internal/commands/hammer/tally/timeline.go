@@ -91,7 +91,7 @@ func (c *analyser) timelineOf(p period) (t Timeline) {
 			t.Refused = append(t.Refused, ms)
 		case e.Event.Do == history.Write:
 			t.Values = append(t.Values, [2]int64{ms, c.r.Rules.Shown(e.Event.Value)})
-			if c.harm(e) > 0 {
+			if c.lock.Resource.Harm(e) > 0 {
 				t.Wrong = append(t.Wrong, ms)
 			}
 		}
