@@ -47,6 +47,16 @@ func (x Incident) TwoHolders() bool { return x.Rivals > 0 }
 // TwoHolders reports whether workers had a lock together.
 func (v *Verdict) TwoHolders() bool { return slices.ContainsFunc(v.Incidents, Incident.TwoHolders) }
 
+// Causes returns why workers had a lock together, each cause once.
+func (v *Verdict) Causes() (all []string) {
+	for _, x := range v.Incidents {
+		if x.TwoHolders() && !slices.Contains(all, x.Cause) {
+			all = append(all, x.Cause)
+		}
+	}
+	return all
+}
+
 // HasTwoHolders is Verdict.TwoHolders for a caller that needs no other part of the verdict.
 func HasTwoHolders(r *facts.Run) bool {
 	return slices.ContainsFunc(r.Locks, func(l *facts.Lock) bool { return len(overlaps(r, l)) > 0 })

@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/kinds"
 	"lockchaos/internal/cli/show"
+	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -105,7 +106,15 @@ func showVerdict(out io.Writer, all []*results.Assessment, verbose bool) error {
 		s.Assessment = a
 		runs[i] = s
 	}
-	return show.Print(out, report.NewDigest(runs), verbose)
+	if err := show.Print(out, report.NewDigest(runs), verbose); err != nil {
+		return err
+	}
+	for _, s := range runs {
+		if s.Manifest != nil && s.Verdict != nil && s.Verdict.TwoHolders() && hammer.Made(s.Manifest) {
+			fmt.Fprintf(out, "%s had two holders: %s\n", clean.Text(s.Assessment.Key.String()), strings.Join(s.Verdict.Causes(), ", "))
+		}
+	}
+	return nil
 }
 
 // check judges all runs at or below a path, or a single history file.

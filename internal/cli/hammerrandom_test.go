@@ -13,15 +13,16 @@ func TestEachRandomCauseHasAFileThatReplays(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	command(t, "hammer", "--on", "sim", "--faults", "random", "--locks", "single", "--guard", "none", "--for", "3m", "--seed", "2", "--results", root).
-		expect(t, results.ExitExpected, "single-paused-holder.zip", "single-lost-lock.zip")
-	for _, cause := range []string{"paused-holder", "lost-lock"} {
+		expect(t, results.ExitExpected, "single-paused-holder.zip", "single-state-loss.zip")
+	for _, cause := range []string{"paused-holder", "state-loss"} {
 		command(t, "replay", filepath.Join(only(t, root), "single-"+cause+".zip")).
 			expect(t, 0, "the history is identical", "the saved failure ("+cause+") happened again")
 	}
-	whole := filepath.Join(only(t, root), "single-lost-lock.zip")
-	command(t, "shrink", whole).expect(t, 0, "single-lost-lock-shrunk.zip")
-	small := filepath.Join(only(t, root), "single-lost-lock-shrunk.zip")
-	command(t, "replay", small).expect(t, 0, "the saved failure (lost-lock) happened again")
+	command(t, "check", only(t, root)).expect(t, 0, "had two holders: ", "state-loss")
+	whole := filepath.Join(only(t, root), "single-state-loss.zip")
+	command(t, "shrink", whole).expect(t, 0, "single-state-loss-shrunk.zip")
+	small := filepath.Join(only(t, root), "single-state-loss-shrunk.zip")
+	command(t, "replay", small).expect(t, 0, "the saved failure (state-loss) happened again")
 	for _, file := range []string{whole, small} {
 		command(t, "replay", file, "--lock", "redsync-single").expect(t, results.ExitUnexpected, "STILL THERE")
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"lockchaos/checker"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/column"
@@ -53,10 +54,12 @@ func Judge(h *history.History, s *scenario.Scenario) (*Verdict, error) {
 	return v, nil
 }
 
-// Find returns the incident of a kind, or nil.
+// Find returns the incident of a kind, which may have the name of an earlier release, or nil.
 func (v *Verdict) Find(kind string) *results.Incident {
-	if i := slices.IndexFunc(v.Incidents, func(x results.Incident) bool { return x.Kind == kind }); i >= 0 {
-		return &v.Incidents[i]
+	for _, name := range []string{kind, checker.CauseNamed(kind)} {
+		if i := slices.IndexFunc(v.Incidents, func(x results.Incident) bool { return x.Kind == name }); i >= 0 {
+			return &v.Incidents[i]
+		}
 	}
 	return nil
 }
@@ -126,7 +129,11 @@ func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 	}
 	for _, k := range kinds {
 		if x := counts.Example(k.Name); x != nil {
-			all = append(all, results.Incident{Kind: k.Name, Story: x.Story, From: x.At, To: x.Until})
+			story := x.Story
+			if x.Cause != k.Name { // a staged incident is named after its fault
+				story += " Cause: " + x.Cause + "."
+			}
+			all = append(all, results.Incident{Kind: k.Name, Story: story, From: x.At, To: x.Until})
 		}
 	}
 	return all

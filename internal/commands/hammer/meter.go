@@ -20,7 +20,7 @@ import (
 	"lockchaos/internal/text/clean"
 )
 
-// meter shows how far a call has come. On a terminal it redraws the table, from the answers that the workers get.
+// meter shows how far a call has come. On a terminal it redraws the counters, from the answers that the workers get.
 // Elsewhere it writes how long the call takes, and then a line twice a minute.
 type meter struct {
 	to           io.Writer
@@ -95,9 +95,7 @@ func (m *meter) follow(r *tally.Result, dir string, jobs []*job, length time.Dur
 	m.estimate.planned = max(m.estimate.planned, m.past+time.Duration(waves)*length)
 	m.tails = map[int]*tail{}
 	for _, j := range jobs {
-		t := &tail{job: j, path: filepath.Join(dir, j.key.Path(), results.HistoryFile)}
-		t.Broke = map[string]bool{}
-		m.tails[slices.Index(r.Rows, j.row)] = t
+		m.tails[slices.Index(r.Rows, j.row)] = &tail{job: j, path: filepath.Join(dir, j.key.Path(), results.HistoryFile)}
 	}
 }
 

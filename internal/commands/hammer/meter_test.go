@@ -40,20 +40,17 @@ func followed(t *testing.T, screen *strings.Builder, columns int, r round) (*met
 
 const pauseBegins = `{"kind":"fault","fault":{"name":"pause-host","step":"start","row":"pause","try":1}}` + "\n"
 
-func TestTheCellsFillInWhileAHistoryGrows(t *testing.T) {
+func TestTheCounterFollowsAGrowingHistory(t *testing.T) {
 	testtier.In(t, testtier.Unit, testtier.Race)
 	var screen strings.Builder
 	m, record := followed(t, &screen, 80, round{length: time.Minute})
-	got := func(grant string) string {
-		return `{"kind":"return","do":"acquire","grant":` + grant + `,"result":"ok"}` + "\n"
-	}
-	wrote := func(grant string) string {
-		return `{"kind":"return","do":"write","grant":` + grant + `,"result":"ok","value":1}` + "\n"
+	wrote := func(value string) string {
+		return `{"kind":"return","do":"write","result":"ok","value":` + value + "}\n"
 	}
 	for _, step := range []struct{ history, want string }{
-		{"", "the holder is paused . a server dies . Wrong data so far? with the lock alone . [---"},
-		{got("1") + pauseBegins + got("2") + wrote("2") + wrote("1")[:20], "paused not so far a server dies . Wrong data so far? with the lock alone not so far"},
-		{wrote("1")[20:], "paused broke a server dies . Wrong data so far? with the lock alone yes"},
+		{"", " 0 0 [---"},
+		{pauseBegins + wrote("1") + wrote("2") + wrote("1")[:20], " 2 2 ["},
+		{wrote("1")[20:], " 3 1 ["},
 		{"", "left. Fault: the holder is paused. Ctrl-C"},
 	} {
 		record(step.history)
@@ -62,18 +59,14 @@ func TestTheCellsFillInWhileAHistoryGrows(t *testing.T) {
 			t.Errorf("expected %s:\n%s", step.want, &screen)
 		}
 	}
-	if !strings.HasPrefix(screen.String(), "\r"+strings.Repeat("\x1b[A\x1b[2K", 8)+"Two") {
-		t.Errorf("the meter does not write over its eight lines: %q", &screen)
+	if !strings.HasPrefix(screen.String(), "\r"+strings.Repeat("\x1b[A\x1b[2K", strings.Count(screen.String(), "\n"))+"So far") {
+		t.Errorf("the meter does not write over its lines: %q", &screen)
 	}
 }
 
-func TestATableThatDoesNotFitStillShowsEachLock(t *testing.T) {
-	r := saved(t).result
-	text := strings.Join(strings.Fields(answer.SoFar(r, answer.Progress{}, 80, 10)), " ")
-	for _, want := range []string{"one Redis in 4 ways with the lock alone", "Redlock (5) in 4 ways with the lock alone", "0 % done"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("expected %s: %s", want, text)
-		}
+func TestALowTerminalShowsOnlyTheBar(t *testing.T) {
+	if text := answer.SoFar(saved(t).result, answer.Progress{}, 80, 5); !strings.HasPrefix(text, "[---") || strings.Count(text, "\n") != 2 {
+		t.Errorf("got:\n%s", text)
 	}
 }
 

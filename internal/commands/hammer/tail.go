@@ -25,12 +25,10 @@ type tail struct {
 
 	answer.Glimpse
 	hasAnswer bool          // from the resource
-	isShared  bool          // the lock may have several holders
-	grant     int64         // the latest one
 	latest    time.Duration // the run's time at the last decoded line
 	// These describe the latest fault.
-	kind, noun string
-	try        int
+	noun string
+	try  int
 }
 
 func (t *tail) read() {
@@ -56,41 +54,31 @@ func (t *tail) read() {
 func (t *tail) count(line []byte) {
 	has := func(text string) bool { return bytes.Contains(line, []byte(text)) }
 	var e struct {
-		T            time.Duration
-		Grant, Value int64
-		Fault        history.FaultStep
+		T     time.Duration
+		Value int64
+		Fault history.FaultStep
 	}
 	decode := func() { _ = json.Unmarshal(line, &e) } // the recorder has written it
-	switch isOK := has(`"result":"ok"`); {
-	case has(`"kind":"return","do":"acquire"`) && isOK:
-		decode()
-		t.grant = e.Grant
+	switch {
 	case has(`"kind":"return","do":"read"`):
 		t.hasAnswer = true
-	case has(`"kind":"return","do":"write"`) && (isOK || has(`"result":"refused"`)):
+	case has(`"kind":"return","do":"write"`):
 		decode()
-		t.Broke[t.kind] = t.Broke[t.kind] || e.Grant != t.grant && !t.isShared
-		if isOK {
-			t.Added++
-			t.Value = max(t.Value, e.Value)
+		if has(`"result":"ok"`) {
+			t.Added, t.Value = t.Added+1, e.Value
 		}
 	case has(`"kind":"fault"`) && has(`"step":"start"`):
 		decode()
 		t.begin(e.Fault)
-	case has(`"kind":"announce"`):
-		t.isShared = has(`"permits"`)
 	}
 	t.latest = max(t.latest, e.T)
 }
 
 func (t *tail) begin(f history.FaultStep) {
 	k, _ := faults.Find(f.Name)
-	t.kind, t.noun, t.try = f.Row, k.Noun, f.Try
+	t.noun, t.try = k.Noun, f.Try
 	if staged := plan.Find(f.Row); staged != nil && staged != plan.Random {
 		t.noun = staged.Row
-	}
-	if _, isKnown := t.Broke[t.kind]; !isKnown {
-		t.Broke[t.kind] = false
 	}
 }
 

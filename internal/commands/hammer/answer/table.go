@@ -55,8 +55,6 @@ const (
 type table struct {
 	r     *tally.Result
 	locks []*tally.Lock
-	// running is nil unless the test still runs.
-	running *Progress
 }
 
 func tableOf(r *tally.Result) table { return table{r: r, locks: r.Locks()} }
@@ -94,7 +92,7 @@ func (t table) corner() string {
 func (t table) line(depth int, label string, of func(*tally.Lock) cell) line {
 	l := line{Depth: depth, Label: label}
 	for _, lock := range t.locks {
-		if lock.HasRun() || t.running != nil {
+		if lock.HasRun() {
 			l.Cells = append(l.Cells, of(lock))
 		} else {
 			l.Cells = append(l.Cells, untestedCell)

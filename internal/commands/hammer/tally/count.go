@@ -89,7 +89,7 @@ func newAnalyser(run Run) (*analyser, error) {
 		c.lock = r.Locks[0]
 	}
 	c.isRandom = c.isRandom || len(c.faults) > 0 && c.faults[0].kind == plan.Random
-	if c.Verdict == nil || c.Verdict.Incidents == nil { // a verdict of 0.10.0 has none
+	if c.Verdict == nil {
 		if c.Verdict, err = checker.JudgeRun(r, checker.Options{}); err != nil {
 			return nil, err
 		}

@@ -159,8 +159,8 @@ func (c *analyser) countIncidents(n *Counts) {
 		if x.kind == NoFault {
 			c.addTwoLeases(n, x)
 		}
-		if n.Journal != nil && x.TwoHolders() {
-			n.Journal.Overlaps = keep(n.Journal, n.Journal.Overlaps, Overlap{Span{x.from, x.to - x.from}, x.Rivals, x.Lost})
+		if n.Journal != nil && x.rival != nil {
+			n.Journal.Overlaps = keep(n.Journal, n.Journal.Overlaps, Overlap{Span{x.rival.Got(), x.to - x.rival.Got()}, x.Rivals, x.Lost})
 		}
 		incident := Incident{Kind: kind, Cause: x.Cause, Round: c.Round, Run: c.Dir, At: x.from, Until: x.to, Rivals: x.Rivals, Lost: x.Lost}
 		if n.wants(incident) {

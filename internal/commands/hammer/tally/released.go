@@ -184,17 +184,13 @@ func (r *Result) countAgain(dir, run string) *Counts {
 	if err != nil {
 		return nil
 	}
-	x := RunOf(h, s)
-	if r.Method > 3 || !r.IsRandom() { // 0.9.0 judged a random round again
-		x.Verdict = saved.Verdict
-	}
-	counts, _ := Count(x)
+	counts, _ := Count(RunOf(h, s))
 	return counts
 }
 
 func (c *Counts) takeExhibits(again *Counts, run string, method int) {
 	for i, x := range c.Examples {
-		if j := slices.IndexFunc(again.Examples, func(y Incident) bool { return y.At == x.At }); x.Run == run && j >= 0 {
+		if j := slices.IndexFunc(again.Examples, func(y Incident) bool { return y.At == x.At || y.Kind == x.Kind && y.At < x.Until && x.At < y.Until }); x.Run == run && j >= 0 {
 			c.Examples[i].Exhibit = again.Examples[j].Exhibit
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -174,7 +173,7 @@ type Counts struct {
 	Disturbed int `json:"disturbed,omitempty"`
 	// Worked is the time from the first grant to the last call of a worker.
 	Worked time.Duration `json:"worked,omitempty"`
-	// Added counts the writes that the resource accepted. Value is its value at the end, and Lost is what this lacks.
+	// Added counts the writes that the resource accepted, also if their replies were lost. Value is its value at the end, and Lost is what this lacks.
 	Added int64 `json:"added"`
 	Value int64 `json:"value"`
 	Lost  int64 `json:"lost"`
@@ -326,14 +325,12 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 // HasTries reports whether the result has an outcome for each try. Earlier releases counted only two holders.
 func (r *Result) HasTries() bool { return r.Method >= 2 }
 
-// Copy returns a result whose rows have their own numbers.
+// Copy returns a result whose rows have their own numbers. They share their maps and lists.
 func (r *Result) Copy() Result {
 	c := *r
 	c.Rows = nil
 	for _, row := range r.Rows {
 		own := *row
-		own.Faults, own.Broken, own.Incidents = maps.Clone(row.Faults), maps.Clone(row.Broken), maps.Clone(row.Incidents)
-		own.Outages, own.Tries = maps.Clone(row.Outages), slices.Clone(row.Tries)
 		c.Rows = append(c.Rows, &own)
 	}
 	return c
