@@ -195,6 +195,9 @@ func print(w *bytes.Buffer, name string, v *Verdict) {
 		fmt.Fprintf(w, ", at %s lasted %s count %d grants %v events %v\n  %s\n",
 			ms(f.At), ms(f.Lasted), f.Count, f.Grants, f.Events, f.Words)
 	}
+	for _, x := range v.Incidents {
+		fmt.Fprintf(w, "* %s, fault %q, rivals %d, lost %d: %s\n", x.Cause, x.Fault, x.Rivals, x.Lost, x.Words)
+	}
 	fmt.Fprint(w, "oracles:")
 	for _, o := range v.Oracles {
 		fmt.Fprintf(w, " %s %s/%s (%d)", o.Property, o.Sweep, o.Porcupine, o.Ops)
