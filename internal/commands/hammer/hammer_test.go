@@ -216,7 +216,7 @@ func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
 			}
 		}}
 	})
-	expect(t, c, results.ExitExpected, "the network splits broke 2 of 2", "two masters gave the lock at once")
+	expect(t, c, results.ExitExpected, "the network splits broke 2 of 2", "Two masters gave the lock at once")
 	if masters := strings.Count(roles, "role:master"); masters != 1 {
 		t.Errorf("the run ended with %d masters", masters)
 	}
