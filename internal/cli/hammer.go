@@ -175,6 +175,7 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 		return nil, input.BadValue("keys", "0: expected 1 or more")
 	}
 	o.SaveFailure, o.Bubble, o.HasRest = saveCause, inBubble, f.flags.Changed("rest")
+	o.InSuite, o.Jobs = f.into != "", f.jobs
 	o.World, o.CheckHost, o.Command = f.on, checkHost, program.Name()+" hammer"
 	for _, arg := range program.Typed(call.Of(results.KindHammer, f.flags)[1:]) {
 		flag, value, _ := strings.Cut(arg, "=")

@@ -8,6 +8,8 @@ type estimate struct {
 	// are virtual.
 	planned, done time.Duration
 	isSimulated   bool
+	// isWaiting is set if the work reports no progress, so that only the clock can tell.
+	isWaiting bool
 	// after is the time of the steps that follow.
 	after        time.Duration
 	began, moved time.Time
@@ -24,6 +26,9 @@ func (e *estimate) advance(done time.Duration, now time.Time) {
 func (e *estimate) left(now time.Time) time.Duration {
 	const trust = 10 * time.Second // the plan weighs as much as that much experience
 	elapsed := now.Sub(e.began)
+	if e.isWaiting {
+		return max(e.planned-elapsed, trust) + e.after
+	}
 	pace := max(1, (elapsed+trust).Seconds()/(e.done+trust).Seconds())
 	if e.isSimulated {
 		if e.done == 0 {

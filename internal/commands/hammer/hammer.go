@@ -53,6 +53,8 @@ type Call struct {
 	samples  []sample
 	year     *yearPlan // nil if the call has none
 
+	machine     machine
+	jobs        int // as in Options
 	saveFailure saveFailure
 	// namesFaults is set if the user has chosen the kinds of fault.
 	namesFaults bool
@@ -70,7 +72,7 @@ func Plan(o Options) (*Call, error) {
 	if s.Cores, o.Assume, err = year.Cores(o.Assume); err != nil {
 		return nil, err
 	}
-	c := &Call{guards: o.Guards, staging: o.Staging, saveFailure: o.SaveFailure}
+	c := &Call{guards: o.Guards, staging: o.Staging, saveFailure: o.SaveFailure, machine: thisMachine(), jobs: o.Jobs}
 	c.workload, _ = workloads.Find(s.Workload) // settings has checked it
 	if c.kinds, err = o.kinds(); err != nil {
 		return nil, err
@@ -97,6 +99,9 @@ func Plan(o Options) (*Call, error) {
 	}
 	c.servers = o.servers(s)
 	if c.year, err = c.planYear(o, s); err != nil {
+		return nil, err
+	}
+	if err := c.fitWorkers(&s, o.World); err != nil {
 		return nil, err
 	}
 	c.times = timesOf(c.locks, s)

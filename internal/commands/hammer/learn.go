@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 	"lockchaos/internal/history/lockkey"
 	"lockchaos/internal/text/lazy"
@@ -128,17 +129,22 @@ func (c *Call) tryOut(ctx context.Context, batch runner.Batch, l *lock, times in
 	}
 	s.Hosts, s.Workload.Rounds = 1, times
 	s.Workload.Work, s.Workload.Patient, s.Workload.Recover = nil, false, 0
-	run := runner.Run{Name: s.Name, World: batch.WorldName, Scenario: s, Guard: workload.None, Seed: batch.Seed, Keep: new(history.History)}
+	h, err := unsavedRun(ctx, batch, s, batch.Seed, nil)
+	if err != nil {
+		return nil, err
+	}
+	return facts.New(h)
+}
+
+// unsavedRun runs a scenario without a guard, and leaves no files.
+func unsavedRun(ctx context.Context, batch runner.Batch, s *scenario.Scenario, seed int64, pilot runner.Pilot) (h *history.History, err error) {
+	run := runner.Run{Name: s.Name, World: batch.WorldName, Scenario: s, Guard: workload.None, Seed: seed, Keep: new(history.History), Pilot: pilot, Gate: batch.Gate}
 	if run.Dir, err = filepath.Abs("."); err != nil {
 		return nil, err
 	}
-	run.Logs = filepath.Join(batch.Dir, results.LogsDir)
-	if err := os.MkdirAll(run.Logs, 0o755); err != nil {
+	if run.Logs, err = os.MkdirTemp(batch.Dir, results.LogsDir); err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(run.Logs)
-	if err := run.Do(ctx, batch.World, io.Discard); err != nil {
-		return nil, err
-	}
-	return facts.New(run.Keep)
+	return run.Keep, run.Do(ctx, batch.World, io.Discard)
 }

@@ -104,11 +104,18 @@ func (m *meter) followYear(lock string, share float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := time.Now()
-	if m.step == "" {
+	if m.step == "" || m.estimate.isWaiting {
 		m.estimate = estimate{planned: time.Hour, isSimulated: true, began: now, moved: now}
 	}
 	m.step = "Simulating a year of " + lock + "."
 	m.estimate.advance(time.Duration(share*float64(time.Hour)), now)
+}
+
+// followWait shows a step that takes about a given time.
+func (m *meter) followWait(step string, length time.Duration) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.step, m.estimate = step, estimate{planned: length, isWaiting: true, began: time.Now()}
 }
 
 // progress takes the slowest run of a round. If its runs follow each other, it takes their mean.

@@ -25,6 +25,7 @@ type Options struct {
 	Locks, Guards, Faults []string // without Guards, each lock runs alone, with a fence if it has tokens, and with a guard that needs none
 	World, Workload, Work string
 	Workers               int
+	Jobs                  int // 0 for as many runs at once as this machine can carry
 	Seed                  int64
 	// For, TTL and Every are 0 for a default that suits the locks and the faults.
 	For, TTL, Every time.Duration
@@ -40,6 +41,8 @@ type Options struct {
 	Keys    int // 0 for one
 	Budget  string
 	HasRest bool
+	// InSuite is set for a part of a suite. It gets a year on real servers only with Assume or Budget.
+	InSuite bool
 	// Bubble runs a function in virtual time. Without it, a call has no year.
 	Bubble func(func())
 
@@ -120,6 +123,11 @@ func readWork(text string) (least, most time.Duration, err error) {
 }
 
 func (o Options) isRandom() bool { return slices.Equal(o.Faults, []string{plan.Random.Name}) }
+
+// narrowsFaults reports whether the user has left out one of the default faults.
+func (o Options) narrowsFaults() bool {
+	return slices.ContainsFunc(Defaults().Faults, func(name string) bool { return !slices.Contains(o.Faults, name) })
+}
 
 // kinds returns the staged faults.
 func (o Options) kinds() (kinds []*plan.Kind, err error) {

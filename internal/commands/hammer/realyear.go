@@ -1,14 +1,16 @@
 package hammer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
-	"lockchaos/internal/commands/hammer/plan"
-	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history"
 )
 
 // This file gives a year to the locks that cannot be simulated.
@@ -18,37 +20,56 @@ func (c *Call) whyNoRealYear(l *lock) string {
 	switch {
 	case l.System.OneAddress:
 		return "its vendor decides how long a failover takes"
-	case l.Lock.TTL.D() != c.year.TTL || l.System.Sentinels > 0 && l.Setup.DownAfter != c.year.servers.DownAfter:
-		return "it cannot be simulated, and this test had short timeouts. Pass --ttl and --down-after"
+	case l.isUnseen:
+		return "chaos cannot see it on its servers"
+	case !c.year.mayUseServers:
+		return "that takes minutes on real servers. To ask for it, give --assume or --budget"
 	}
 	return ""
 }
 
-// cellFor has the staged fault that comes nearest to each fault of the year.
-var cellFor = map[*year.Fault]*plan.Kind{
-	year.Death: plan.Crash, year.Crash: plan.Restart, year.Hang: plan.ServerPause, year.Cut: plan.ServerPause,
-	year.Split: plan.Partition, year.Jump: plan.ClockJump, year.Upgrade: plan.Crash, year.Zone: plan.Crash,
-}
-
-// measureOnServers takes the worst outage of each cell.
-func (c *Call) measureOnServers(_ context.Context, _ runner.Batch, _ *meter, _ []*year.Lab, cols []*year.Column) {
-	for _, col := range cols {
-		col.IsReal = true
-		l := c.result.Lock(col.Name)
-		for _, a := range year.Measured(c.year.Assumed, col.Machines) {
-			k := cellFor[a.Kind()]
-			work := l.Cell(k).WorstWork()
-			if work == tally.Untested || work == tally.Stuck {
-				col.Unmeasured = fmt.Sprintf("it cannot be simulated, and this test has no outage for %s", tally.One(k.Noun))
-			}
-			longest := l.Cell(k).WithWork(work).Longest()
-			cost := year.Cost{Fault: a.Fault, Times: max(1, l.Voters), Tries: l.Cell(k).N(), Curve: []year.Point{{Length: longest, Seconds: longest.Seconds()}}}
-			if work == tally.Down {
-				cost.Slope = 1
-			}
-			col.Costs = append(col.Costs, cost)
+// measureOnServers fills the column of each lab. All faults of all labs run side by side, the longest first.
+func (c *Call) measureOnServers(ctx context.Context, batch runner.Batch, meter *meter, labs []*year.Lab, cols []*year.Column) {
+	if len(labs) == 0 {
+		return
+	}
+	batch.Gate = c.gate()
+	var plans []*year.RealPlan
+	var runs []*year.RealRun
+	for _, lab := range labs {
+		lab.Run = func(s *scenario.Scenario, seed int64, pilot runner.Pilot) (*history.History, error) {
+			return unsavedRun(ctx, batch, s, seed, pilot)
 		}
+		p := lab.PlanReal(c.year.Assumed)
+		plans, runs = append(plans, p), append(runs, p.Runs...)
+	}
+	slices.SortStableFunc(runs, func(a, b *year.RealRun) int { return cmp.Compare(b.Takes(), a.Takes()) })
+	meter.followWait(fmt.Sprintf("Measuring a year on real servers, in %d runs.", len(runs)), c.timeOf(runs))
+	_ = onAllProcessors(ctx, c.runsAtOnce(year.RealWorkers), runs, func(r *year.RealRun) error {
+		r.Play() // a failed run takes only the year of its own lock
+		return nil
+	})
+	for i, p := range plans {
+		p.Fill(cols[i])
 	}
 }
 
-func (c *Call) expectedRealYear() time.Duration { return 0 }
+// timeOf returns how long some runs take side by side.
+func (c *Call) timeOf(runs []*year.RealRun) time.Duration {
+	var lengths []time.Duration
+	for _, r := range runs {
+		lengths = append(lengths, r.Takes())
+	}
+	return c.sideBySide(lengths, year.RealWorkers)
+}
+
+// expectedRealYear is a first guess for the meter.
+func (c *Call) expectedRealYear() time.Duration {
+	var runs []*year.RealRun
+	for _, l := range c.locks {
+		if lab, err := c.labOf(l.Text); err == nil && !lab.Scenario.RunsOn(scenario.Simulation) && c.whyNoRealYear(l) == "" {
+			runs = append(runs, lab.PlanReal(c.year.Assumed).Runs...)
+		}
+	}
+	return c.timeOf(runs)
+}

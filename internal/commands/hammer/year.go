@@ -11,7 +11,6 @@ import (
 
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/column"
@@ -32,6 +31,8 @@ type yearPlan struct {
 	servers   column.Settings
 	bubble    func(func())
 	simulated int // columns so far
+	// mayUseServers is set if a lock that cannot be simulated gets its year on real servers.
+	mayUseServers bool
 }
 
 // Without a word from the user, jobs come at usualJobs a second, unless the lock would be busier than usualLoad.
@@ -47,10 +48,14 @@ func (c *Call) planYear(o Options, s tally.Settings) (*yearPlan, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !slices.ContainsFunc(c.kinds, func(k *plan.Kind) bool { return !k.OfHolder }) {
+	isAsked := o.Assume != nil || s.Cores != 0 || o.Budget != ""
+	if o.Staging != nil || o.isRandom() {
 		return nil, o.refuseYearFlags()
 	}
-	p := &yearPlan{bubble: o.Bubble}
+	if o.narrowsFaults() && !isAsked {
+		return nil, nil
+	}
+	p := &yearPlan{bubble: o.Bubble, mayUseServers: isAsked || !o.InSuite && o.World != scenario.Remote}
 	p.servers = column.Settings{TTL: cmp.Or(o.TTL, column.RedsyncTTL), Persistence: o.Persistence, DownAfter: cmp.Or(o.DownAfter, column.StockDownAfter), Cores: s.Cores}
 	p.Year = year.Year{
 		TTL: p.servers.TTL, Workers: o.Workers, Keys: max(1, o.Keys), Cores: cmp.Or(s.Cores, locks.DefaultCores), LeastWork: s.LeastWork, MostWork: s.MostWork,
@@ -81,7 +86,7 @@ func (p *yearPlan) setLoad(o Options, jobs float64) error {
 }
 
 func (o Options) refuseYearFlags() error {
-	const why = "only a test with staged faults of servers has a year. Leave out --faults and --redis"
+	const why = "a test with --faults random or --redis has no year"
 	switch {
 	case o.Assume != nil:
 		return input.BadValue("assume", "%s: %s", o.Assume[0], why)

@@ -127,20 +127,6 @@ func TestTheYearHasTheUsersTimeoutsOrStockOnes(t *testing.T) {
 	}
 }
 
-func TestOnlyStagedFaultsOfServersHaveAYear(t *testing.T) {
-	for _, faults := range []string{"pause", "none", "random"} {
-		o := options(5*time.Second, faults, "single")
-		o.Guards = []string{"version"}
-		if c, _ := simulated(t, withYear(t, o), nil); c.result.Year != nil {
-			t.Errorf("--faults %s has a year", faults)
-		}
-		o.Budget = "99%"
-		if _, err := Plan(o); err == nil || !strings.Contains(err.Error(), "only a test with staged faults of servers has a year") {
-			t.Errorf("--faults %s with a budget: %v", faults, err)
-		}
-	}
-}
-
 func TestOddsAndTheYearAgreeOnRestarts(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	t.Parallel()

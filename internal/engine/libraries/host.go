@@ -195,6 +195,9 @@ func (h *Host) String() string {
 
 func (h *Host) release() string { return h.library.Title + " " + h.version }
 
+// Ecosystem is that of the library.
+func (h *Host) Ecosystem() string { return h.library.Ecosystem }
+
 // Newer returns the newest version of the library that we ran, or "" if the host has that or a later one.
 func (h *Host) Newer() string {
 	if slices.Compare(numbers(h.version), numbers(h.library.Version)) >= 0 {

@@ -54,6 +54,7 @@ type Batch struct {
 	// EndEarly, when it is closed, ends the work of the hosts on real servers. Unlike after the end of the context,
 	// each run then reads its resource, so its history is complete.
 	EndEarly <-chan struct{}
+	Gate     Gate
 
 	gauge     *gauge                  // nil in the simulation
 	stop      context.CancelCauseFunc // ends the batch
@@ -329,7 +330,7 @@ func (b Batch) record(ctx context.Context, dir string, p plannedRun) (err error)
 	}
 	defer os.Remove(r.Logs) // this removes the directory only if it is empty
 	if b.Around == nil {
-		r.endEarly = b.EndEarly
+		r.endEarly, r.Gate = b.EndEarly, b.Gate
 		r.up, r.ready = b.up, b.ready
 		return r.Do(ctx, b.World, f)
 	}

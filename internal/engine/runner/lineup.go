@@ -1,6 +1,9 @@
 package runner
 
-import "sync"
+import (
+	"context"
+	"sync"
+)
 
 // lineup lets runs begin together. Starting servers and hosts takes all processors, and would disturb a run that has
 // begun. A nil lineup waits for nobody.
@@ -35,5 +38,22 @@ func (l *lineup) leave() {
 	l.starting--
 	if l.starting == 0 {
 		close(l.allDone)
+	}
+}
+
+// Gate has a place for each run that may start its servers or its hosts at the same time. Dozens of starts at once
+// would miss their time limits. A nil Gate lets all pass.
+type Gate chan struct{}
+
+// enter waits for a place, or for the end of ctx. leave may be called twice.
+func (g Gate) enter(ctx context.Context) (leave func()) {
+	if g == nil {
+		return func() {}
+	}
+	select {
+	case g <- struct{}{}:
+		return sync.OnceFunc(func() { <-g })
+	case <-ctx.Done():
+		return func() {}
 	}
 }

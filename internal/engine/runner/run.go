@@ -81,6 +81,7 @@ type Run struct {
 	Logs string
 	// Keep, if set, receives the history as it is written.
 	Keep *history.History
+	Gate Gate
 	// Pilot, if set, replaces the rounds of the scenario.
 	Pilot Pilot
 
@@ -110,10 +111,12 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 		defer free()
 		w = own
 	}
-	upCtx, cancel := context.WithTimeoutCause(ctx, upLimit, fmt.Errorf("the servers did not start within %s", upLimit))
-	defer cancel()
 	isUp := r.up.join()
 	defer isUp()
+	leave := r.Gate.enter(ctx)
+	defer leave()
+	upCtx, cancel := context.WithTimeoutCause(ctx, upLimit, fmt.Errorf("the servers did not start within %s", upLimit))
+	defer cancel()
 	c, err := w.Up(upCtx, spec)
 	if err != nil {
 		return fmt.Errorf("start the servers: %w", err)
@@ -124,6 +127,7 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 		return err
 	}
 	defer done()
+	leave()
 	isUp()
 	rec, err := r.recorder(out, c)
 	if err != nil {
@@ -246,7 +250,10 @@ func (l *activeRun) run(ctx context.Context) error {
 	if err := l.cluster.Record(ctx, l.rec); err != nil {
 		return fmt.Errorf("record the changes of the lock at its servers: %w", err)
 	}
-	if err := l.startHosts(ctx); err != nil {
+	leave := l.Gate.enter(ctx)
+	err = l.startHosts(ctx)
+	leave()
+	if err != nil {
 		return err
 	}
 	isReady()

@@ -175,8 +175,20 @@ func (t table) yearTerms() (all []document.Block) {
 		if col.Unmeasured != "" {
 			all = append(all, document.Paragraph{Text: col.Name + " has no year: " + col.Unmeasured + ".", Style: document.Aside})
 		}
+		all = append(all, aside(onRealServers(col))...)
 	}
 	return all
+}
+
+// onRealServers gives the assumption of a standby, and the reason for a range.
+func onRealServers(col year.Column) (words string) {
+	if col.Promotion > 0 {
+		words = fmt.Sprintf("Assumed for %s (--down-after): the standby is promoted after %s.", col.Name, duration.Exact(col.Promotion))
+	}
+	if col.Saw != "" {
+		words = joined(words, fmt.Sprintf("With %s, a worker was still late when we repaired one machine: %s. The upper end lets that last for the whole fault.", col.Name, col.Saw))
+	}
+	return words
 }
 
 // cures has the settings of each client, with their price.

@@ -56,7 +56,7 @@ func (t table) yearSum() []document.Block {
 		document.Paragraphs(document.Usual, onOverlaps(y)),
 		one(document.List{Title: "Faults with two holders in a year, with their 95 % intervals:", Items: document.Items(intervals(y)...)}),
 		one(document.List{Title: "The assumptions, as for --assume:", Items: document.Items(sources...)}),
-		document.Paragraphs(document.Aside, onCells(y), meaning+` "Below" marks what never happened.`),
+		document.Paragraphs(document.Aside, onRealRuns(y), meaning+` "Below" marks what never happened.`),
 	)
 }
 
@@ -94,9 +94,16 @@ func intervals(y *year.Year) (all []string) {
 	return all
 }
 
-func onCells(y *year.Year) string {
-	if !slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.IsReal && c.Unmeasured == "" }) {
-		return ""
+func onRealRuns(y *year.Year) (words string) {
+	repeated := 0
+	for _, col := range y.Columns {
+		if col.IsReal && col.Unmeasured == "" {
+			words = "On real servers, each fault struck three workers once, and with a failover once more at a follower. We ended a long fault early, and its last state counts for the rest."
+		}
+		repeated += col.Repeated
 	}
-	return "A lock on real servers takes the worst outage of its cells. A cut costs what a hung server does, and an upgrade what a dead one does. Faults of replicas were not measured."
+	if repeated > 0 {
+		return joined(words, "We repeated "+plural.Count(repeated, "run")+" that had measured nothing.")
+	}
+	return words
 }

@@ -66,13 +66,24 @@ func (l *Lab) times(a Assumption) int {
 	return l.Lock.Machines
 }
 
-// rolesOf gives the master a role of its own.
-func (l *Lab) rolesOf(a Assumption) []*role {
+// failsOver reports whether one machine leads, and another can take its place.
+func (l *Lab) failsOver() bool {
+	return l.Lock.System.Replicas > 0 || l.Lock.System.Service != "" && l.Lock.Machines > 1
+}
+
+// rolesOf gives the master or leader a role of its own. If we cannot tell who leads, each machine gets one.
+func (l *Lab) rolesOf(a Assumption) (all []*role) {
 	n := l.times(a)
-	if l.failover() == 0 {
+	switch {
+	case !l.failsOver():
 		return []*role{{Assumption: a, machines: n, share: 1}}
+	case l.Lock.System.Replicas > 0 || l.Lock.System.Elects:
+		return []*role{{Assumption: a, machines: 1, share: 1 / float64(n)}, {Assumption: a, first: 1, machines: n - 1, share: 1 - 1/float64(n)}}
 	}
-	return []*role{{Assumption: a, machines: 1, share: 1 / float64(n)}, {Assumption: a, first: 1, machines: n - 1, share: 1 - 1/float64(n)}}
+	for i := range n {
+		all = append(all, &role{Assumption: a, first: i, machines: 1, share: 1 / float64(n)})
+	}
+	return all
 }
 
 // sample has the tries of one length.
@@ -126,16 +137,8 @@ func (l *Lab) measure(o *outcome) error {
 		return err
 	}
 	m, repair := l.metersOf(r), endOf(w.faults)
-	tail, _ := m.lost(repair, facts.Forever)
-	for length := time.Second; length < o.length && o.fault != Jump; length += length / 2 {
-		seconds, goesOn := m.lost(0, repair-o.length+length)
-		if goesOn {
-			seconds += tail
-		}
-		o.Curve = append(o.Curve, Point{length, seconds})
-	}
-	seconds, goesOn := m.lost(0, repair)
-	o.Curve, o.needsRepair = append(o.Curve, Point{o.length, seconds + tail}), (goesOn || tail > 0 || o.length < l.recovery()+l.failover()) && o.fault != Jump
+	tail, goesOn := o.read(m, repair)
+	o.needsRepair = (goesOn || tail > 0 || o.length < l.recovery()+l.failover()) && o.fault != Jump
 	if last := o.length / 4; goesOn && last > 0 {
 		seconds, _ := m.lost(repair-last, repair)
 		o.Slope = min(1, seconds/last.Seconds())
@@ -144,6 +147,21 @@ func (l *Lab) measure(o *outcome) error {
 	isLate := func(g *facts.Grant) bool { return g.Ret().Validity < l.ttl()/2 }
 	o.mayBreak = hasFailover && o.fault != Death && o.fault != Zone || slices.ContainsFunc(r.Grants, isLate)
 	return nil
+}
+
+// read sets the curve. It returns the outage after the repair, and whether a job was late at the repair.
+func (o *outcome) read(m meters, repair time.Duration) (tail float64, goesOn bool) {
+	tail, _ = m.lost(repair, facts.Forever)
+	for length := time.Second; length < o.length && o.fault != Jump; length += length / 2 {
+		seconds, goesOn := m.lost(0, repair-o.length+length)
+		if goesOn {
+			seconds += tail
+		}
+		o.Curve = append(o.Curve, Point{length, seconds})
+	}
+	seconds, goesOn := m.lost(0, repair)
+	o.Curve = append(o.Curve, Point{o.length, seconds + tail})
+	return tail, goesOn
 }
 
 // stats returns the mean outage for a length, and its standard error.

@@ -54,7 +54,7 @@ func (s strike) hang() []spec { return []spec{s.lasting(spec{Kind: "pause-node",
 
 func (s strike) cut() []spec {
 	var peers []string
-	if s.lock.System.Replicas > 0 {
+	if s.lock.System.Replicas > 0 || s.lock.System.Elects {
 		peers = slices.DeleteFunc(s.in.NodeNames(), func(name string) bool { return slices.Contains(s.servers(), name) })
 	}
 	all := []spec{s.lasting(spec{Kind: "partition", Silent: true, Hosts: slices.Concat(s.in.HostNames(), peers), Nodes: s.servers(), Optional: true})}
@@ -82,15 +82,18 @@ func (s strike) zone() (all []spec) {
 	return all
 }
 
-// upgrade stops one machine in its turn, the master after a planned failover.
+// handover is the time for a planned failover without Sentinels.
+const handover = 10 * time.Second
+
+// upgrade stops one machine in its turn, the master or leader after a planned failover. PostgreSQL has none.
 func (s strike) upgrade() (all []spec) {
-	if s.machine == 0 && s.lock.System.Sentinels > 0 {
+	if sys := s.lock.System; s.machine == 0 && (sys.Sentinels > 0 || sys.Elects || sys.Sharded) {
 		failover := spec{Kind: "failover", How: "command", From: faults.At(s.at), For: locks.Duration(time.Second), Most: locks.Duration(time.Minute)}
 		if s.lock.Setup.PauseWrites {
 			failover.How = "handover"
 		}
 		all = append(all, failover)
-		s.at += s.lock.Timers().Demotion()
+		s.at += max(s.lock.Timers().Demotion(), handover)
 	}
 	return append(all, s.crash()...)
 }

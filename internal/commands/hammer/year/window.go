@@ -142,7 +142,7 @@ func (l *Lab) play(seed int64, w window) (*facts.Run, error) {
 func unproved(r *facts.Run) (all []error) {
 	for _, f := range r.Faults {
 		if f.Name != history.Deadline && f.Start != nil && f.Proved == nil && len(f.Bad) > 0 {
-			all = append(all, fmt.Errorf("the fault %s had no proven effect (%s)", f.Name, f.Steps[len(f.Steps)-1].Fault.Proof))
+			all = append(all, fmt.Errorf("the fault %s had no proven effect (%s)", f.Name, f.Bad[0].Fault.Proof))
 		}
 	}
 	return all

@@ -57,8 +57,13 @@ type Column struct {
 	Renews bool   `json:"watchdog,omitempty"`
 	// Cure is set if this is the lock of the previous column, with other settings of its client.
 	Cure *Cure `json:"cure,omitempty"`
-	// IsReal is set if the costs come from real servers.
-	IsReal bool `json:"real,omitempty"`
+	// IsReal is set if the costs come from real servers. Saw then says what a worker got from its client if it stayed
+	// away until the repair. Promotion is the assumed time after which a standby takes over.
+	IsReal    bool          `json:"real,omitempty"`
+	Saw       string        `json:"workers_saw,omitempty"`
+	Promotion time.Duration `json:"promotion,omitempty"`
+	// Repeated counts the runs on real servers whose first try measured nothing.
+	Repeated int `json:"repeated_runs,omitempty"`
 	// IsSuspect is set if the lock cannot be the choice: the test has found a problem with it, or is inconclusive.
 	IsSuspect bool `json:"suspect,omitempty"`
 	// Broken counts the rows of the table in which the lock had two holders.

@@ -1,0 +1,38 @@
+package outage
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/internal/history"
+	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/duration"
+)
+
+// Saw says what the client gave the job that had been late for longest at a time, as in "an acquire got no answer for
+// 20 s". It returns "" if no job was late.
+func (m *Meter) Saw(t time.Duration) string {
+	i := slices.IndexFunc(m.late, func(x job) bool { return x.late[0].From <= t && t <= x.To })
+	if i < 0 {
+		return ""
+	}
+	x := m.late[i]
+	calls := slices.DeleteFunc(slices.Clone(m.r.Ops), func(o *facts.Op) bool {
+		return o.Call.Host != x.worker || o.Call.T < x.From || o.Call.T > t || lockCalls[o.Call.Do] == ""
+	})
+	const longestError = 160
+	for _, o := range slices.Backward(calls) {
+		call, returned := lockCalls[o.Call.Do], m.r.ReturnTime(o)
+		switch waited := min(returned, t) - o.Call.T; {
+		case returned <= t && hasFailed(o):
+			return fmt.Sprintf("%s failed with %q", call, clean.Line(o.Ret.Text, longestError))
+		case waited > (t-x.From)/2:
+			return call + " got no answer for " + duration.Long(waited)
+		}
+	}
+	return "the client refused the lock, and gave no error"
+}
+
+var lockCalls = map[history.Do]string{history.Acquire: "an acquire", history.Release: "a release"}

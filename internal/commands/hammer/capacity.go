@@ -1,0 +1,103 @@
+package hammer
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"time"
+
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/sys/cgroup"
+	"lockchaos/internal/text/input"
+)
+
+// This file says how many workers and runs on real servers this machine can carry.
+
+// footprint is what one worker takes of this machine.
+type footprint struct {
+	name string // of many such workers
+	// perProcessor is how many of them can compete for a lock on one processor.
+	perProcessor int
+	bytes        int64
+	// start is the processor time until its first job.
+	start time.Duration
+}
+
+var (
+	builtInWorker = footprint{"workers", 40, 16 << 20, 100 * time.Millisecond}
+	adapterWorker = footprint{"workers", 25, 64 << 20, 400 * time.Millisecond}
+	javaWorker    = footprint{"JVMs", 8, 128 << 20, time.Second}
+)
+
+// footprint returns that of the heaviest lock.
+func (c *Call) footprint() footprint {
+	heaviest := builtInWorker
+	for _, l := range c.locks {
+		if l.runsOnJVM() {
+			return javaWorker
+		}
+		if l.External() {
+			heaviest = adapterWorker
+		}
+	}
+	return heaviest
+}
+
+func (l *lock) runsOnJVM() bool {
+	if library, _ := libraries.OfCommand(l.Command); library != nil { // the column has checked it
+		return library.Ecosystem() == "Maven"
+	}
+	return l.External() && slices.Contains([]string{"java", "kotlin", "scala", "mvn", "mvnw", "gradle", "gradlew"}, filepath.Base(l.Command[0]))
+}
+
+// machine is what this program may use.
+type machine struct {
+	processors int
+	bytes      int64
+}
+
+func thisMachine() machine {
+	return machine{max(2, runtime.GOMAXPROCS(0)), cgroup.Memory(os.DirFS("/"))}
+}
+
+// fitWorkers gives the table a few workers if the user's jobs have many keys. Otherwise it needs all of them.
+func (c *Call) fitWorkers(s *tally.Settings, world string) error {
+	if s.Keys > 1 {
+		s.Workers = min(s.Workers, year.RealWorkers)
+	}
+	f := c.footprint()
+	fit := max(usualWorkers, int(min(int64(f.perProcessor*c.machine.processors), c.machine.bytes/f.bytes)))
+	if world == scenario.Simulation || s.Workers <= fit {
+		return nil
+	}
+	return input.BadValue("workers", "%d: this machine can carry %d %s that compete for one lock. Pass --workers %[2]d. If your jobs use many locks, give their number as --keys",
+		s.Workers, fit, f.name)
+}
+
+// runsAtOnce returns how many runs that mostly wait fit side by side.
+func (c *Call) runsAtOnce(workers int) int {
+	const workersPerProcessor, ofServers = 36, 128 << 20
+	byMemory := c.machine.bytes * 3 / 4 / (ofServers + int64(workers)*c.footprint().bytes)
+	return cmp.Or(c.jobs, max(1, int(min(byMemory, int64(workersPerProcessor*c.machine.processors/workers)))))
+}
+
+// gate lets only a few of those runs start at once. A start also waits, as for the first messages of Sentinels.
+func (c *Call) gate() runner.Gate { return make(runner.Gate, 2*c.machine.processors) }
+
+// sideBySide returns how long runs of some lengths take, if each begins as soon as it has room.
+func (c *Call) sideBySide(lengths []time.Duration, workers int) time.Duration {
+	ends := make([]time.Duration, c.runsAtOnce(workers))
+	var started time.Duration
+	for _, length := range slices.Backward(slices.Sorted(slices.Values(lengths))) {
+		first := slices.Index(ends, slices.Min(ends))
+		started = max(started, ends[first]) + (time.Second+time.Duration(workers)*c.footprint().start)/time.Duration(c.machine.processors)
+		ends[first] = started + usualStart + length
+	}
+	return slices.Max(ends)
+}

@@ -1,0 +1,181 @@
+package hammer
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/testtier"
+)
+
+func planned(t *testing.T, o Options) *Call {
+	t.Helper()
+	c, err := Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestWhichCallHasAYear(t *testing.T) {
+	more := strings.Join(Defaults().Faults, ",") + ",delay"
+	const none, simulated, both = "none", "only in the simulation", "also on real servers"
+	for _, x := range []struct {
+		faults string
+		change func(*Options)
+		want   string
+	}{
+		{"", nil, both},
+		{more, nil, both},
+		{"crash", nil, none},
+		{"none", nil, none},
+		{"random", nil, none},
+		{"random", func(o *Options) { o.Assume = []string{"cores=2"} }, none},
+		{"pause", func(o *Options) { o.Budget = "99%" }, both},
+		{"none", func(o *Options) { o.Assume = []string{"deaths=1h"} }, both},
+		{"none", func(o *Options) { o.Assume = []string{"cores=2"} }, both},
+		{"", func(o *Options) { o.InSuite = true }, simulated},
+		{"", func(o *Options) { o.World = scenario.Remote }, simulated},
+		{"", func(o *Options) { o.InSuite, o.Budget = true, "99%" }, both},
+	} {
+		o := withYear(t, options(0, x.faults, "single", "./my-lock"))
+		if o.World = scenario.Local; x.change != nil {
+			x.change(&o)
+		}
+		c, got := planned(t, o), none
+		if c.year != nil {
+			got = map[bool]string{false: simulated, true: both}[c.expectedYear() > time.Minute]
+		}
+		if got != x.want {
+			t.Errorf("--faults %q, %v, %q, in a suite: %t, on %s: the year is %s, expected %s", x.faults, o.Assume, o.Budget, o.InSuite, o.World, got, x.want)
+		}
+	}
+	o := options(0, "random", "single")
+	o.Budget = "99%"
+	if _, err := Plan(o); err == nil || !strings.Contains(err.Error(), "--faults random or --redis has no year") {
+		t.Errorf("random faults with a budget: %v", err)
+	}
+}
+
+// byRealPlan plays the runs that real servers would get. The simulation stands in for them. change may be nil.
+func byRealPlan(t *testing.T, o Options, change func(*scenario.Scenario)) year.Column {
+	t.Helper()
+	c := planned(t, o)
+	lab, err := c.labOf(o.Locks[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	lab.Run = func(s *scenario.Scenario, seed int64, pilot runner.Pilot) (*history.History, error) {
+		if change != nil {
+			change(s)
+		}
+		return c.year.simulate(s, seed, pilot)
+	}
+	p := lab.PlanReal(c.year.Assumed)
+	for _, r := range p.Runs {
+		r.Play()
+	}
+	c.year.Columns = []year.Column{{Name: o.Locks[0], Machines: lab.Lock.Machines}}
+	p.Fill(&c.year.Columns[0])
+	if err := c.year.Decide(); err != nil {
+		t.Fatal(err)
+	}
+	return c.year.Columns[0]
+}
+
+// The seconds are those of the worst machine, from a lab with network namespaces.
+func TestTheRunsForRealServersMeasureADeath(t *testing.T) {
+	t.Parallel()
+	for _, x := range []struct {
+		lock, cores string
+		least, most float64
+		saw         string
+	}{
+		{"single", "cores=2", 900, 900, ""},
+		{"sentinel", "cores=2", 68, 68, ""},
+		{"sentinel", "cores=16", (2*35 + 163) / 3, (2*35 + 900) / 3, "dial tcp"},
+		{"redlock", "cores=2", 65, 900, "got no answer for"},
+	} {
+		col := byRealPlan(t, withYear(t, options(0, "none", x.lock), only("deaths=1/year", x.cores)...), nil)
+		machines := map[bool]float64{true: 5, false: 1}[x.lock == "redlock"]
+		most, least := 60*col.Without.Mean/machines, 60*col.Without.Low/machines
+		if least == 0 {
+			least = most
+		}
+		t.Logf("%s, %s: %.0f to %.0f s: %s", x.lock, x.cores, least, most, col.Saw)
+		if math.Abs(least/x.least-1) > 0.25 || math.Abs(most/x.most-1) > 0.25 || col.TwoHolders != nil {
+			t.Errorf("expected %g to %g s, and two holders not measured: %s", x.least, x.most, col.Unmeasured)
+		}
+		if !strings.Contains(col.Saw, x.saw) || x.saw == "" && col.Saw != "" {
+			t.Errorf("expected that the workers saw %q", x.saw)
+		}
+	}
+}
+
+func TestAWorkerThatNeverComesBackLeavesNoYear(t *testing.T) {
+	col := byRealPlan(t, withYear(t, options(0, "none", "single"), only("hangs=1/year")...), func(s *scenario.Scenario) {
+		s.Faults[0].For, s.Faults[0].Most = 2*s.Deadline, 2*s.Deadline
+	})
+	if !strings.Contains(col.Unmeasured, "in the run of its hang, a worker did not come back after the repair: an acquire failed with") {
+		t.Errorf("%+v", col)
+	}
+}
+
+func TestRealServersAndTheSimulationAgreeOnAYear(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	testtier.Needs(t, testtier.Redis)
+	o := withYear(t, options(0, "none", "single", "sentinel"), "cores=2")
+	simulated := yearAlone(t, o)
+	o.World = scenario.Local
+	c := planned(t, o)
+	batch, _ := c.Batch()
+	batch.Dir = t.TempDir()
+	servers, err := local.Open(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer servers.Close()
+	batch.World = runner.WorldOf(servers.Up)
+	var labs []*year.Lab
+	var cols []*year.Column
+	for _, l := range c.locks {
+		x := c.yearLockOf(l, l.Text)
+		labs, cols = append(labs, x.lab), append(cols, &x.Column)
+	}
+	c.measureOnServers(t.Context(), batch, new(meter), labs, cols)
+	for i, col := range cols {
+		got, want := c.year.Minutes(*col), c.year.Minutes(simulated.Columns[i])
+		t.Logf("%s: %.1f minutes on real servers, %.1f in the simulation %s", col.Name, got, want, col.Unmeasured)
+		if math.Abs(got/want-1) > 0.25 {
+			t.Fail()
+		}
+	}
+}
+
+func TestTheTableHasAllWorkersOrRefuses(t *testing.T) {
+	o := options(0, "", "redisson@4.8.0")
+	o.World, o.Workers = scenario.Local, 5
+	c := planned(t, o)
+	c.machine = machine{processors: 2, bytes: 16 << 30}
+	for _, x := range []struct {
+		workers, keys, inTable int
+		refusal                string
+	}{
+		{16, 0, 16, ""},
+		{40, 0, 40, "this machine can carry 16 JVMs that compete for one lock. Pass --workers 16. If your jobs use many locks, give their number as --keys"},
+		{40, 10_000, 3, ""},
+	} {
+		s := c.result.Settings
+		s.Workers, s.Keys = x.workers, x.keys
+		err := c.fitWorkers(&s, o.World)
+		if s.Workers != x.inTable || (err != nil) != (x.refusal != "") || err != nil && !strings.Contains(err.Error(), x.refusal) {
+			t.Errorf("%d workers, %d keys: the table has %d (%v)", x.workers, x.keys, s.Workers, err)
+		}
+	}
+}

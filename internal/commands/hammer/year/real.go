@@ -1,0 +1,191 @@
+package year
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lockchaos/checker/facts"
+	"lockchaos/checker/outage"
+	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history"
+)
+
+// This file measures a lock that cannot be simulated. Each fault strikes once, on real servers of its own.
+
+// RealWorkers is the number of workers on real servers: one for each Sentinel.
+const RealWorkers = 3
+
+const (
+	// connecting is the time for the first jobs of a worker.
+	connecting = 5 * time.Second
+	// afterFailover is how long the workers get to follow a failover. A job that is late in the lastLook after that
+	// shows a worker that is still away.
+	afterFailover, lastLook = 2 * time.Minute, 10 * time.Second
+	// withoutFailover is the time after which we repair a server that nothing can replace.
+	withoutFailover = time.Minute
+	// longestBackoff is the longest time between two retransmissions of TCP.
+	longestBackoff = 2 * time.Minute
+)
+
+// RealPlan has the runs that measure one lock.
+type RealPlan struct {
+	Runs []*RealRun
+
+	lab     *Lab
+	assumed []Assumption
+	roles   []*role
+}
+
+// RealRun is one fault of one machine.
+type RealRun struct {
+	lab *Lab
+	*outcome
+	// saw is what a worker got from its client, if it was still away at an early repair.
+	saw                 string
+	isEarly, isRepeated bool
+	err                 error
+}
+
+// PlanReal leaves out clock jumps. They can give the lock to a second worker, but keep nobody waiting.
+func (l *Lab) PlanReal(assumed []Assumption) *RealPlan {
+	p := &RealPlan{lab: l.onRealServers()}
+	p.assumed = slices.DeleteFunc(Measured(assumed, l.Lock.Machines), func(a Assumption) bool { return a.Kind() == Jump })
+	for _, a := range p.assumed {
+		length := min(a.Length, l.longestRealFault())
+		for _, x := range l.rolesOf(a) {
+			o := &outcome{try: try{a.Kind(), length, x.first, scenario.HostName(0), moment{seed: l.Seed, at: l.warmUp() + connecting}}}
+			x.samples = []*sample{{length, []*outcome{o}}}
+			p.roles, p.Runs = append(p.roles, x), append(p.Runs, &RealRun{lab: p.lab, outcome: o, isEarly: length < a.Length})
+		}
+	}
+	return p
+}
+
+// onRealServers returns a lab with a few workers. They ask often, because one run must show when each of them is back.
+func (l *Lab) onRealServers() *Lab {
+	keys := l.Keys
+	if l.Lock.System.Service != "" && !l.Lock.External() { // each key would get a new connection, which hides a dead one
+		keys = 1
+	}
+	few, _ := l.with(RealWorkers, keys, max(time.Second, RealWorkers*l.work()/time.Duration(keys)))
+	few.Scenario.Workload.Patient, few.Scenario.FirstSentinels = true, nil
+	for i := range l.Lock.System.Sentinels {
+		few.Scenario.FirstSentinels = append(few.Scenario.FirstSentinels, scenario.SentinelName(i))
+	}
+	return few
+}
+
+func (l *Lab) longestRealFault() time.Duration {
+	if !l.failsOver() {
+		return withoutFailover
+	}
+	return l.Lock.Setup.DownAfter + column.FailoverTime + afterFailover + lastLook
+}
+
+// window keeps each worker for a lease, in which a session may end, or a lock that a fault has left behind may show.
+func (r *RealRun) window() window {
+	w := r.lab.windowOf(r.try)
+	w.settled = max(w.settled, r.moment.at+r.lab.recovery())
+	w.deadline = w.last + longestBackoff
+	return w
+}
+
+// Takes returns about how long a run takes. A client may stay with the first machine until its repair.
+func (r *RealRun) Takes() time.Duration {
+	w := r.window()
+	if r.machine > 0 {
+		return w.settled + lastLook
+	}
+	return max(w.settled, endOf(w.faults)) + lastLook
+}
+
+// Play measures the fault. A run that has measured nothing gets a second try, because it would void all others.
+func (r *RealRun) Play() {
+	run, err := r.play()
+	if err != nil {
+		r.isRepeated = true
+		run, err = r.play()
+	}
+	if err == nil {
+		err = r.measure(run)
+	}
+	if err != nil {
+		first, _, _ := strings.Cut(err.Error(), "\n")
+		r.err = fmt.Errorf("in the run of its %s, %s", r.fault.Noun, first)
+	}
+}
+
+func (r *RealRun) play() (*facts.Run, error) {
+	run, err := r.lab.play(r.seed, r.window())
+	if err != nil {
+		return nil, err
+	}
+	if struck := run.Faults[0].Start; struck == nil || len(run.Grants) == 0 || run.Grants[0].Got() > struck.T {
+		return nil, errors.New("no worker had got the lock before the fault")
+	}
+	return run, errors.Join(unproved(run)...)
+}
+
+func (r *RealRun) measure(run *facts.Run) error {
+	m := r.lab.metersOf(run)
+	if i := slices.IndexFunc(run.Faults, func(f *facts.Fault) bool { return f.Name == history.Deadline }); i >= 0 {
+		return errors.New("a worker did not come back after the repair: " + m.saw(run.Faults[i].Steps[0].T-outage.Grace))
+	}
+	repair := run.Faults[0].Start.T + endOf(r.window().faults) - r.moment.at // the history began before the workers did
+	r.read(m, repair)
+	seconds, _ := m.lost(repair-lastLook, repair)
+	r.Slope = min(1, seconds/min(lastLook, max(r.length, time.Second)).Seconds())
+	if r.isEarly && r.Slope > 0 {
+		r.saw = cmp.Or(m.saw(repair), "each job was slow")
+	}
+	return nil
+}
+
+func (all meters) saw(t time.Duration) (words string) {
+	for _, m := range all {
+		words = cmp.Or(words, m.Saw(t))
+	}
+	return words
+}
+
+// Fill gives a column the costs of the played runs.
+func (p *RealPlan) Fill(col *Column) {
+	col.IsReal = true
+	if i := slices.IndexFunc(p.Runs, func(r *RealRun) bool { return r.err != nil }); i >= 0 {
+		col.Unmeasured = p.Runs[i].err.Error()
+		return
+	}
+	if p.lab.Lock.HasStandby() {
+		col.Promotion = p.lab.Lock.Setup.DownAfter
+	}
+	mayReturn := p.lab.Lock.Machines > 1 // before the repair
+	for _, r := range p.Runs {
+		if mayReturn {
+			col.Saw = cmp.Or(col.Saw, r.saw)
+		}
+		if r.isRepeated {
+			col.Repeated++
+		}
+	}
+	for _, a := range p.assumed {
+		cost := p.lab.costOf(a, p.roles)
+		if death := col.Cost(Death.Name); death != nil {
+			cost.growLike(*death)
+		}
+		cost.IsRange = mayReturn && cost.Slope > 0
+		col.Costs = append(col.Costs, cost)
+	}
+}
+
+// growLike continues the curve of a short fault, whose own run has shown no steady state.
+func (c *Cost) growLike(longer Cost) {
+	own, last := c.Curve[len(c.Curve)-1], longer.Curve[len(longer.Curve)-1]
+	if own.Length < last.Length {
+		c.Curve, c.Slope = append(c.Curve, Point{last.Length, max(own.Seconds, last.Seconds)}), longer.Slope
+	}
+}
