@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -62,6 +63,10 @@ func hammerAtOnce(t *testing.T, locks []string, tolerated int, seeds ...int) {
 			args := []string{"hammer", "--locks", lock, "--seed", fmt.Sprint(100*seed + i), "--results", t.TempDir()}
 			if seed%2 == 1 {
 				args = append(args, "--faults", "random", "--for", "45s")
+			} else {
+				for _, f := range year.Faults() { // a year would take minutes
+					args = append(args, "--assume", f.Name+"=0")
+				}
 			}
 			c := within(t, 20*time.Minute, args...)
 			wg.Go(func() {

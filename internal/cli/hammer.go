@@ -46,7 +46,7 @@ func hammerCommand() *cobra.Command { return newHammerFlags().command() }
 
 const hammerHelp = `hammer shows what each fault does to a lock: whether two workers get it at once, and whether the work goes on. The workers add 1 to a counter under the lock, while chaos injects the faults. By default, it tests one Redis, Sentinel and Redlock: each alone, with a fence, and with a version number. Every lock gets the same faults. It prints a table, and writes an HTML page with plots.
 
-It then simulates what a year costs with each lock, with your --ttl and --down-after or stock ones. It names the lock with the fewest machines whose minutes of outage fit --budget. With --guard none, the fewest two holders decide among those that fit. --assume changes how often each machine fails, and for how long. Give a rate, a length or both:
+It then says what a year costs with each lock, with your --ttl and --down-after or stock ones. A library, your own lock, etcd or PostgreSQL needs real servers and some minutes for that. With fewer --faults, there is a year only if you give --assume or --budget. It names the lock with the fewest machines whose minutes of outage fit --budget. With --guard none, the fewest two holders decide among those that fit. --assume changes how often each machine fails, and for how long. Give a rate, a length or both:
   deaths=2/year,15m      It dies until its repair.
   crashes=2/year,100ms   It crashes, and is back at once.
   hangs=2/year,20s       It hangs.

@@ -60,10 +60,12 @@ func (x *Comparison) tellRate(b *results.Result, r results.Rate, p rise.Pair, ha
 	switch {
 	case min(r.Faults, p.Before.Of) == 0:
 		return
-	case hasRisen, !isRandom && p.IsReversed():
+	case hasRisen, !isRandom && p.IsReversed(r.HasOneTry):
 		x.Failures = append(x.Failures, failureOf(b, check))
 		change, size = "more often", sizeOfFailure+size
-		check.Words += ". That is too large a rise for chance"
+		if hasRisen || !r.HasOneTry {
+			check.Words += ". That is too large a rise for chance"
+		}
 	case p.Differs(), !isRandom && (p.Before.N == 0) != (p.After.N == 0):
 	case r.File != "" && p.Before.N == 0 && p.After.N > 0:
 		change, size = "seen this time", 0

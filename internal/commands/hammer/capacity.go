@@ -56,14 +56,14 @@ func (l *lock) runsOnJVM() bool {
 	return l.External() && slices.Contains([]string{"java", "kotlin", "scala", "mvn", "mvnw", "gradle", "gradlew"}, filepath.Base(l.Command[0]))
 }
 
-// machine is what this program may use.
-type machine struct {
+// capacity is what this program may use.
+type capacity struct {
 	processors int
 	bytes      int64
 }
 
-func thisMachine() machine {
-	return machine{max(2, runtime.GOMAXPROCS(0)), cgroup.Memory(os.DirFS("/"))}
+func ofThisMachine() capacity {
+	return capacity{max(2, runtime.GOMAXPROCS(0)), cgroup.Memory(os.DirFS("/"))}
 }
 
 // fitWorkers gives the table a few workers if the user's jobs have many keys. Otherwise it needs all of them.

@@ -20,7 +20,11 @@ import (
 // keepEvidence counts the runs of a round, and adds them to their rows. A long call keeps only the runs to which a row
 // refers. Each run that stays gets its page.
 func (c *Call) keepEvidence(batch runner.Batch, jobs []*job) error {
-	err := onAllProcessors(context.Background(), batch.Jobs, jobs, func(j *job) error { // no two have the same row
+	atOnce := batch.Jobs
+	if c.isSideBySide() { // otherwise no two jobs have the same row
+		atOnce = 1
+	}
+	err := onAllProcessors(context.Background(), atOnce, jobs, func(j *job) error {
 		defer func() { j.history = nil }() // it takes much memory
 		if err := j.count(); err != nil {
 			return err

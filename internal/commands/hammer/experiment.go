@@ -31,6 +31,8 @@ func (c *Call) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 	play, explain := c.playRounds, c.tryRemedies
 	if c.isRandom() {
 		play, explain = c.playRandom, c.saveCauses
+	} else if c.isSideBySide() {
+		play = c.playSideBySide
 	}
 	if err = play(ctx, batch, meter); err == nil {
 		err = explain(ctx, batch)
@@ -105,6 +107,10 @@ func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter 
 		j.assign(s, c.played)
 	}
 	meter.follow(c.result, batch.Dir, jobs, usualStart+c.lasts(jobs[0].round), c.waves(batch, jobs))
+	return c.runAndCount(ctx, batch, jobs, meter)
+}
+
+func (c *Call) runAndCount(ctx context.Context, batch runner.Batch, jobs []*job, meter *meter) error {
 	broken := runAndCheck(ctx, batch, jobs)
 	if err := errors.Join(broken, c.keepEvidence(batch, jobs)); err != nil {
 		return err

@@ -53,7 +53,7 @@ type Call struct {
 	samples  []sample
 	year     *yearPlan // nil if the call has none
 
-	machine     machine
+	machine     capacity
 	jobs        int // as in Options
 	saveFailure saveFailure
 	// namesFaults is set if the user has chosen the kinds of fault.
@@ -72,7 +72,7 @@ func Plan(o Options) (*Call, error) {
 	if s.Cores, o.Assume, err = year.Cores(o.Assume); err != nil {
 		return nil, err
 	}
-	c := &Call{guards: o.Guards, staging: o.Staging, saveFailure: o.SaveFailure, machine: thisMachine(), jobs: o.Jobs}
+	c := &Call{guards: o.Guards, staging: o.Staging, saveFailure: o.SaveFailure, machine: ofThisMachine(), jobs: o.Jobs}
 	c.workload, _ = workloads.Find(s.Workload) // settings has checked it
 	if c.kinds, err = o.kinds(); err != nil {
 		return nil, err
@@ -104,6 +104,7 @@ func Plan(o Options) (*Call, error) {
 	if err := c.fitWorkers(&s, o.World); err != nil {
 		return nil, err
 	}
+	s.SideBySide = c.triesSideBySide(o, s)
 	c.times = timesOf(c.locks, s)
 	if slices.Contains(c.kinds, plan.LaggingCrash) {
 		s.LaggingTTL = c.laggingTTL(o)

@@ -42,7 +42,9 @@ func (c *Call) jobsOf(r round) (jobs []*job) {
 			continue
 		}
 		for _, row := range l.rows {
-			jobs = append(jobs, &job{lock: l, row: row, round: r, staging: c.staging})
+			if !c.skipsRound(l, row, r) {
+				jobs = append(jobs, &job{lock: l, row: row, round: r, staging: c.staging})
+			}
 		}
 	}
 	return jobs

@@ -111,11 +111,11 @@ func (m *meter) followYear(lock string, share float64) {
 	m.estimate.advance(time.Duration(share*float64(time.Hour)), now)
 }
 
-// followWait shows a step that takes about a given time.
-func (m *meter) followWait(step string, length time.Duration) {
+// followWait shows a step that takes about a given time. after is that of the later steps.
+func (m *meter) followWait(step string, length, after time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.step, m.estimate = step, estimate{planned: length, isWaiting: true, began: time.Now()}
+	m.step, m.estimate = step, estimate{planned: length, after: after, isWaiting: true, began: time.Now()}
 }
 
 // progress takes the slowest run of a round. If its runs follow each other, it takes their mean.

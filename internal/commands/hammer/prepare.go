@@ -73,6 +73,9 @@ func (c *Call) fitToWorld(batch runner.Batch) error {
 	}
 	c.fitTempoToMachine()
 	c.result.Settings.Spacing = max(c.spacing(), c.stagingSpacing())
+	if c.isSideBySide() {
+		c.result.Settings.Spacing = sideSpacing
+	}
 	c.fitSpacingToRounds()
 	planned := c.plannedKinds()
 	for _, k := range c.kinds {

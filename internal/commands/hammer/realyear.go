@@ -44,7 +44,7 @@ func (c *Call) measureOnServers(ctx context.Context, batch runner.Batch, meter *
 		plans, runs = append(plans, p), append(runs, p.Runs...)
 	}
 	slices.SortStableFunc(runs, func(a, b *year.RealRun) int { return cmp.Compare(b.Takes(), a.Takes()) })
-	meter.followWait(fmt.Sprintf("Measuring a year on real servers, in %d runs.", len(runs)), c.timeOf(runs))
+	meter.followWait(fmt.Sprintf("Measuring a year on real servers, in %d runs.", len(runs)), c.timeOf(runs), 0)
 	_ = onAllProcessors(ctx, c.runsAtOnce(year.RealWorkers), runs, func(r *year.RealRun) error {
 		r.Play() // a failed run takes only the year of its own lock
 		return nil

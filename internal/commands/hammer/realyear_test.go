@@ -1,6 +1,7 @@
 package hammer
 
 import (
+	"errors"
 	"math"
 	"strings"
 	"testing"
@@ -127,6 +128,32 @@ func TestAWorkerThatNeverComesBackLeavesNoYear(t *testing.T) {
 	}
 }
 
+func TestEachServiceHasValidRunsForItsYear(t *testing.T) {
+	for lock, runs := range map[string]int{
+		"etcd": 12, "postgres": 12, "postgres:standby=false": 6, "nats": 18, "go-zookeeper": 18,
+		"redisson@4.8.0": 6, "redisson@4.8.0:nodes=sentinel": 12, "redisson@4.8.0:nodes=cluster": 14, "nodes=5 ./my-lock": 7,
+	} {
+		o := withYear(t, options(0, "", lock))
+		o.World = scenario.Local
+		c, valid := planned(t, o), 0
+		lab, err := c.labOf(lock)
+		if err != nil {
+			t.Fatal(err)
+		}
+		lab.Run = func(*scenario.Scenario, int64, runner.Pilot) (*history.History, error) {
+			valid++
+			return nil, errors.New("no servers")
+		}
+		p := lab.PlanReal(c.year.Assumed)
+		for _, r := range p.Runs {
+			r.Play()
+		}
+		if valid != 2*runs { // each gets a second try
+			t.Errorf("%s: %d of %d runs are valid, expected %d", lock, valid/2, len(p.Runs), runs)
+		}
+	}
+}
+
 func TestRealServersAndTheSimulationAgreeOnAYear(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
 	testtier.Needs(t, testtier.Redis)
@@ -162,7 +189,7 @@ func TestTheTableHasAllWorkersOrRefuses(t *testing.T) {
 	o := options(0, "", "redisson@4.8.0")
 	o.World, o.Workers = scenario.Local, 5
 	c := planned(t, o)
-	c.machine = machine{processors: 2, bytes: 16 << 30}
+	c.machine = capacity{processors: 2, bytes: 16 << 30}
 	for _, x := range []struct {
 		workers, keys, inTable int
 		refusal                string

@@ -106,6 +106,9 @@ func (c *Call) defaultLength() time.Duration {
 	if s.Every > 0 { // the user has chosen rare faults
 		return c.roundLength()
 	}
+	if c.isSideBySide() {
+		return plan.Draw(s.Seed, c.sharing(), c.times, 0).Length(1)
+	}
 	return max(usualRound, plan.Draw(s.Seed, c.sharing(), c.times, 0).Length(defaultTries))
 }
 
@@ -159,6 +162,10 @@ func (c *Call) expectedTime(batch runner.Batch) (sum time.Duration) {
 		_, rounds := c.result.Share()
 		return c.roundTime() * time.Duration(rounds)
 	}
+	if c.isSideBySide() {
+		_, sum = c.allJobs()
+		return sum
+	}
 	for r := range c.rounds {
 		if c.isOver(r, sum) {
 			break
@@ -209,7 +216,7 @@ func (c *Call) rounds(yield func(round) bool) {
 	stream, number := plan.Draw(s.Seed, c.sharing(), c.times, s.Every), 0
 	alone := c.kindsWhere(func(k *plan.Kind) bool { return k.Alone })
 	hasFewRuns := slices.ContainsFunc(c.locks, func(l *lock) bool { return len(l.rows) < enoughRuns })
-	if c.isOneCycle && hasFewRuns && slices.Contains(alone, plan.LaggingCrash) { // as often as the kinds of the shared round
+	if c.isOneCycle && !c.isSideBySide() && hasFewRuns && slices.Contains(alone, plan.LaggingCrash) { // as often as the kinds of the shared round
 		alone = append(slices.Repeat([]*plan.Kind{plan.LaggingCrash}, defaultTries-1), alone...)
 	}
 	n, length := c.cycles()
@@ -255,6 +262,8 @@ func (c *Call) divided(whole round) []round {
 	switch {
 	case len(c.sharing()) == 0:
 		return []round{whole}
+	case c.isSideBySide():
+		return c.ownRounds(whole)
 	case c.workload.Size != nil:
 		return c.oneForEachFault(whole)
 	case slices.ContainsFunc(c.locks, func(l *lock) bool { return l.Lock.Standby }):

@@ -112,8 +112,12 @@ func TestServersPassNoIdleLock(t *testing.T) {
 	for _, way := range []string{"no-expiry", "one-worker", "file", "decoy", "sleepy", "breaker", "quota", "always-lost", "hashed", "mirror", "file-first"} {
 		t.Run(way, func(t *testing.T) {
 			lock := "python3 testdata/idle_lock.py " + way
-			measured(t, "--locks", lock+" twin", "--guard", "none")
-			if u := called(t, "--locks", lock+" flawed", "--guard", "none"); u.code == results.ExitExpected {
+			flags := []string{"--guard", "none"}
+			for _, never := range only() { // a year would take minutes
+				flags = append(flags, "--assume", never)
+			}
+			measured(t, append(flags, "--locks", lock+" twin")...)
+			if u := called(t, append(flags, "--locks", lock+" flawed")...); u.code == results.ExitExpected {
 				t.Error("the flawed lock has passed")
 			}
 		})

@@ -127,6 +127,8 @@ type Rate struct {
 	Method int
 
 	Broken, Faults int
+	// HasOneTry is set if the test tried each fault only once, so that this try must decide.
+	HasOneTry bool `json:",omitempty"`
 	// Run and Incident lead to the first break, as in Check.
 	Run, Incident string
 	// OfRounds is set for random faults, and says what the broken rounds had. Faults then counts rounds. File is the

@@ -47,10 +47,10 @@ func (p Pair) Differs() bool {
 }
 
 // IsReversed reports whether a fault that never broke a lock now always does. A staged fault does nearly the same in
-// each try, so three tries on each side are enough.
-func (p Pair) IsReversed() bool {
+// each try, so three tries on each side are enough. A test that has only one try of each fault must do with that.
+func (p Pair) IsReversed(hasOneTry bool) bool {
 	const enough = 3
-	return min(p.Before.Of, p.After.Of) >= enough && p.Before.N == 0 && p.After.N == p.After.Of
+	return (hasOneTry || min(p.Before.Of, p.After.Of) >= enough) && p.Before.N == 0 && p.After.N == p.After.Of
 }
 
 // Longer reports whether times have grown. Most times after must be clearly longer than nearly all times before, and

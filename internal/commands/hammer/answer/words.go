@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	remedies "lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/results"
@@ -191,6 +192,8 @@ func notes(r *tally.Result) (all []string) {
 	}
 	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
 		all = append(all, "chaos kept the workers below --rate, which is "+plural.Either(r.Staging.Rate, "try", "tries")+" a second.")
+	} else if r.Settings.SideBySide > 0 {
+		all = append(all, sideBySide(r))
 	} else if locks != nil {
 		all = append(all, "With "+plural.List(locks, "and")+", chaos slowed the workers down, to keep the recording small enough.")
 	}
@@ -210,6 +213,15 @@ func notes(r *tally.Result) (all []string) {
 		all = append(all, fmt.Sprintf("This machine was busy in %d of %d runs, so their outages may look too long.", disturbed, runs))
 	}
 	return all
+}
+
+// sideBySide says what a long lease has left out.
+func sideBySide(r *tally.Result) string {
+	words := "The lease is long, so each try had servers of its own."
+	if len(r.Rows) > len(r.Locks()) && len(r.Settings.Faults) > 1 && slices.Contains(r.Settings.Faults, plan.Pause.Name) {
+		words += " The guards met only a pause."
+	}
+	return words + " For more tries, pass --for."
 }
 
 func skipsNamedFault(r *tally.Result) bool {

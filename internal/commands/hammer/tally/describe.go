@@ -335,7 +335,7 @@ func (r *Result) ratesOf(l *Lock) (all []results.Rate) {
 			continue
 		}
 		counted := l.UndisturbedRate(k) // otherwise a calm night would look worse than a busy one
-		rate := results.Rate{Name: l.Series + ": " + k.Name, Broken: counted.N, Faults: counted.Of, Method: r.Method, Incident: k.Name}
+		rate := results.Rate{Name: l.Series + ": " + k.Name, Broken: counted.N, Faults: counted.Of, Method: r.Method, Incident: k.Name, HasOneTry: r.Settings.SideBySide == 1}
 		if x := l.Example(k.Name); x != nil {
 			rate.Run = x.Run
 		}

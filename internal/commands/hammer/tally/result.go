@@ -87,6 +87,8 @@ type Settings struct {
 	Keys int `json:"keys,omitempty"`
 	// Cores are the assumed cores of a worker, if the user gave them.
 	Cores int `json:"cores,omitempty"`
+	// SideBySide is the number of tries of each fault if each has servers of its own, and otherwise 0.
+	SideBySide int `json:"side_by_side,omitempty"`
 	// Faults has the planned kinds. LaggingTTL is the lease in the rounds of lagging-crash.
 	Faults     []string      `json:"faults,omitempty"`
 	LaggingTTL time.Duration `json:"lagging_ttl,omitempty"`

@@ -11,6 +11,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 )
@@ -76,6 +77,13 @@ func (l *Lab) onRealServers() *Lab {
 	few.Scenario.Workload.Patient, few.Scenario.FirstSentinels = true, nil
 	for i := range l.Lock.System.Sentinels {
 		few.Scenario.FirstSentinels = append(few.Scenario.FirstSentinels, scenario.SentinelName(i))
+	}
+	few.Run = func(s *scenario.Scenario, seed int64, pilot runner.Pilot) (*history.History, error) {
+		complete, err := column.AsSaved(s) // real faults need the defaults of their keys
+		if err != nil {
+			return nil, err
+		}
+		return l.Run(complete, seed, pilot)
 	}
 	return few
 }

@@ -1,0 +1,86 @@
+package hammer
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/internal/cluster/sim/vtime"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/report"
+	"lockchaos/internal/testkit/testtier"
+)
+
+func TestALongLeaseTakesMinutesOnRealServers(t *testing.T) {
+	o := options(0, "", "redisson@4.8.0", "redisson@4.8.0:nodes=sentinel")
+	o.World, o.TTL, o.Work, o.Workers, o.Keys = scenario.Local, 30*time.Second, "300ms", 40, 10_000
+	c := planned(t, o)
+	c.machine = capacity{processors: 2, bytes: 16 << 30}
+	jobs, length := c.allJobs()
+	if length < time.Minute || length > 6*time.Minute {
+		t.Errorf("%d runs take %s", len(jobs), length)
+	}
+	met := map[*plan.Kind]bool{}
+	for _, j := range jobs {
+		k := j.round.faults[0].Kind
+		met[k] = true
+		if len(j.round.faults) != 1 || j.row.Guarded && k != plan.Pause {
+			t.Errorf("%s has %d faults in one run, or meets %s", j.row.Label, len(j.round.faults), k.Name)
+		}
+	}
+	if len(met) != len(c.kinds) {
+		t.Errorf("the runs have %d of %d kinds", len(met), len(c.kinds))
+	}
+	for name, change := range map[string]func(*Options){
+		"a short lease":  func(o *Options) { o.TTL = 2 * time.Second },
+		"a given length": func(o *Options) { o.For = time.Hour },
+		"no fault":       func(o *Options) { o.Faults = []string{"none"} },
+	} {
+		other := o
+		if change(&other); planned(t, other).isSideBySide() {
+			t.Errorf("with %s, the faults run side by side", name)
+		}
+	}
+}
+
+// sideBySideIn plans a call for real servers, and lets the simulation stand in for them.
+func sideBySideIn(t *testing.T, o Options) *Call {
+	o.World, o.TTL = scenario.Local, longLease
+	c, _ := call(t, o, func(b *runner.Batch) {
+		b.World, b.WorldName = runner.Simulated, scenario.Simulation
+		b.Around = func(run func()) { vtime.Bubble(t, run) }
+	})
+	return c
+}
+
+func TestANightWithFewerTriesFailsForAFaultThatNewlyBreaksALock(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	for inSuite, tries := range map[bool]int{false: 1, true: triesOfANight} {
+		nightWith := func(lock string) *results.Result {
+			o := options(0, "pause,restart", lock)
+			o.InSuite = inSuite
+			c := sideBySideIn(t, o)
+			expect(t, c, results.ExitExpected, "The guards met only a pause.")
+			d := c.Describe()
+			for i, rate := range d.Rates {
+				d.Rates[i].Name = rate.Incident // as if one lock had changed
+				if rate.Incident == plan.Restart.Name && rate.Faults != tries {
+					t.Errorf("%s met %d restarts, expected %d", lock, rate.Faults, tries)
+				}
+			}
+			d.Checks, d.Outages = nil, nil
+			return d
+		}
+		before := nightWith("single:restart_delay=6s")
+		if x := report.CompareChecks(before, before); len(x.Failures) > 0 {
+			t.Errorf("an equal night fails: %v", x.Failures)
+		}
+		if x := report.CompareChecks(before, nightWith("single")); len(x.Failures) != 1 || !strings.Contains(x.Failures[0].Name, "restart") {
+			t.Errorf("in a suite: %t; the failures are %v", inSuite, x.Failures)
+		}
+	}
+}
