@@ -100,7 +100,7 @@ func TestTheRunsForRealServersMeasureADeath(t *testing.T) {
 	}{
 		{"single", "cores=2", 900, 900, ""},
 		{"sentinel", "cores=2", 68, 68, ""},
-		{"sentinel", "cores=16", (2*35 + 163) / 3, (2*35 + 900) / 3, "dial tcp"},
+		{"sentinel", "cores=16", (2*35 + 163) / 3, (2*35 + 900) / 3, "an acquire failed with"},
 		{"redlock", "cores=2", 65, 900, "got no answer for"},
 	} {
 		col := byRealPlan(t, withYear(t, options(0, "none", x.lock), only("deaths=1/year", x.cores)...), nil)
