@@ -40,7 +40,7 @@ const (
 
 	redisPyPool = "With connection_pool=, give the setting to the ConnectionPool, because Redis(…) then ignores it."
 	blocking    = "A command that blocks for longer, such as BLPOP, needs a client of its own."
-	subscribes  = "The client keeps a connection to each Sentinel, and sends unanswered commands again to the new master."
+	resends     = "ioredis sends unanswered commands again, so a slow acquire can block the lock for one lease. "
 )
 
 // cures has the fewest settings first. A client that comes back by itself needs none.
@@ -69,14 +69,13 @@ var cures = []Cure{
 		Client: "redis-py", against: Silent, Settings: []string{"socket_timeout=5s"},
 		Code: "Redis(…, socket_timeout=5)", Price: blocking, withPool: redisPyPool,
 	},
-	{
-		Client: "ioredis", against: LostMaster, Settings: []string{"failoverDetector=true"},
-		Code: "new Redis({…, failoverDetector: true})", Price: subscribes, Since: "4.27.0",
+	{ // failoverDetector also ends the outage, but in version 5 a failover during a reconnect then closes the client for good
+		Client: "ioredis", against: LostMaster, Settings: []string{"socketTimeout=5s"},
+		Code: "new Redis({…, socketTimeout: 5000})", Price: resends + blocking, Since: "5.4.0",
 	},
 	{ // a Sentinel that hangs still accepts connections, and ioredis then waits for its reply
-		Client: "ioredis", against: LostMaster, Settings: []string{"failoverDetector=true", "sentinelCommandTimeout=1s"},
-		Code:  "new Redis({…, failoverDetector: true, sentinelCommandTimeout: 1000})",
-		Price: subscribes + " It skips a Sentinel that needs more than 1 s.", Since: "4.27.0",
+		Client: "ioredis", against: LostMaster, Settings: []string{"socketTimeout=5s", "sentinelCommandTimeout=1s"},
+		Code: "new Redis({…, socketTimeout: 5000, sentinelCommandTimeout: 1000})", Price: resends + blocking, Since: "5.4.0",
 	},
 	{
 		Client: "ioredis", against: Demoted, Settings: []string{"reconnectOnError=true"},
@@ -85,7 +84,7 @@ var cures = []Cure{
 	},
 	{
 		Client: "ioredis", against: Silent, Settings: []string{"socketTimeout=5s"},
-		Code: "new Redis(…, {socketTimeout: 5000})", Price: "ioredis sends unanswered commands again. " + blocking, Since: "5.4.0",
+		Code: "new Redis(…, {socketTimeout: 5000})", Price: resends + blocking, Since: "5.4.0",
 	},
 	{
 		Client: "Redisson", against: Demoted,
@@ -101,15 +100,20 @@ var cures = []Cure{
 		Code:  "LettuceConnectionFactory.setShareNativeConnection(false), without a pool",
 		Price: "Each command opens a new connection, which is slow, above all with TLS.",
 	},
-	{
-		Client: "Lettuce", against: Silent, Settings: []string{"validateConnection=true", "commandTimeout=5s"},
-		Code:  "LettuceConnectionFactory.setValidateConnection(true), and commandTimeout(Duration.ofSeconds(5)) in its LettuceClientConfiguration",
-		Price: "A PING precedes each command. " + blocking,
-	},
+	lettuceTimeout(Silent),
+	lettuceTimeout(LostMaster),
 	{
 		Client: "rueidis", against: Demoted, Settings: []string{"conn_lifetime=5s"},
 		Code: "ClientOption{ConnLifetime: 5 * time.Second}", Price: "Each connection is replaced every 5 s.", Since: "1.0.60",
 	},
+}
+
+func lettuceTimeout(against string) Cure {
+	return Cure{
+		Client: "Lettuce", against: against, Settings: []string{"validateConnection=true", "commandTimeout=5s"},
+		Code:  "LettuceConnectionFactory.setValidateConnection(true), and commandTimeout(Duration.ofSeconds(5)) in its LettuceClientConfiguration",
+		Price: "A PING precedes each command. " + blocking,
+	}
 }
 
 // Caveats returns the sentences that must stand beside Code, apart from Price.
