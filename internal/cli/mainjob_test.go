@@ -13,20 +13,19 @@ func TestMainJob(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	t.Parallel()
 	cells := versusCells(t, "local", "--locks", "single", "--seeds", "0")
-	const holders, data = "Can two clients have the lock?", "What keeps the data right?"
-	for at, want := range map[shownCell]string{
-		{holders, "no fault", "single"}:                   "no",
-		{holders, "a server restarts", "single"}:          "YES",
-		{holders, "a server's memory is full", "single"}:  "no limit",
-		{holders, "a server restarts empty", "single"}:    "YES",
-		{holders, "a server's clock jumps", "single"}:     "YES",
-		{holders, "the network splits", "single"}:         "no",
-		{holders, "holder pauses, then checks", "single"}: "no",
-		{holders, "holder checks, then pauses", "single"}: "YES",
-		{holders, "a write arrives late", "single"}:       "YES",
-		{data, "the lock alone", "single"}:                "WRONG",
-		{data, "a fence on reads and writes", "single"}:   "right",
+	for row, want := range map[string]string{
+		"no fault":                   "one holder",
+		"a machine dies":             "down",
+		"a server restarts":          "two holders",
+		"a server's memory is full":  "n/a",
+		"a server restarts empty":    "two holders",
+		"a server's clock jumps":     "two holders",
+		"the network splits":         "down",
+		"holder pauses, then checks": "one holder",
+		"the holder is paused":       "two holders",
+		"its write arrives late":     "two holders",
 	} {
+		at := shownCell{row, "single"}
 		if cells[at] != want {
 			t.Errorf("%v: %q, expected %q", at, cells[at], want)
 		}

@@ -353,7 +353,7 @@ func TestReleasedVersusOpens(t *testing.T) {
 	eachReleaseExcept(t, earlyReleases, func(r released) {
 		opensAs[versus.Comparison](r, "versus/*/versus.json")
 		opensAs[results.Summary](r, "*/*/"+results.SummaryFile)
-		r.chaos(0, "Can two clients have the lock?", "report", "versus")
+		r.chaos(0, "two holders", "report", "versus")
 		for _, dir := range r.glob("versus/*/*/*/t1") {
 			r.replays(dir)
 		}

@@ -46,7 +46,7 @@ func newVersusFlags() *versusFlags {
 
 func versusCommand() *cobra.Command { return newVersusFlags().command() }
 
-const versusHelp = `versus runs every lock under the same faults, and shows which faults can give the lock to two workers. It first simulates each fault at many moments. If the lock breaks, it repeats that case on real servers. It prints a table of the failures, a guard for your data, and the hammer command that chooses a lock. It also writes one HTML page that you can attach to a design review.
+const versusHelp = `versus finds the worst case for your settings, and the steps that fix it. It searches each cell of hammer's table, and further faults: it simulates each fault at many moments, and repeats the worst case on real servers. It prints the table with the speed of each lock, a guard for your data, and the steps. It also writes one HTML page with the evidence.
 
 A built-in Redis lock without settings is called plain. It has the defaults of Redis and of its client, except for shorter failover times.
 
@@ -62,7 +62,7 @@ To change a lock, add settings after colons, as in sentinel:wait=1. You can list
   replicas=1          The number of replicas for sentinel.
   wait=1, kind=fair   Any other option of the lock or the library.
 
-To test a copy of your own Redis set-up, use the settings below. The output then begins with the changes that you should make. chaos assumes a value for each missing setting.
+To test a copy of your own Redis set-up, use the settings below. The output then ends with the changes that you should make. chaos assumes a value for each missing setting.
   config=FILE         Read redis.conf, sentinel.conf, or the saved output of CONFIG GET '*' or SENTINEL MASTERS.
   master=NAME         Choose one master, if that file has several.
   maxmemory=2gb       Give any one setting by its name in Redis.
@@ -122,7 +122,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.IntVar(&f.jobs, "jobs", 0, "how many runs use real servers at once (default: depends on the processors, the locks and --ttl)")
 	flags.StringVar(&f.output, "format", "terminal", "the format of the output: terminal, comment, html, markdown or json; the last three are always saved as files too")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, "the directory in which to save the results")
-	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all tables, steps and settings, and a line for each run; chaos report -v prints the same tables later")
+	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all steps and settings, and a line for each run; chaos report -v prints the same later")
 	flags.BoolVar(&s.KeepRuns, "keep-runs", false, "with --on sim: save every run, not only those that the page shows")
 	call.AddInto(flags, &f.into)
 	flags.StringVar(&f.sample, "sample", "", "")

@@ -10,18 +10,18 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/sys/subprocess"
 	"lockchaos/internal/testkit/testtier"
 )
 
-// On real servers, each call succeeds and has the safety cells of the simulation. Bursts of load add no outage.
+// On real servers, each call succeeds and has the safety cells of the simulation. That includes calls with bursts of load.
 func TestVersusCallsAgree(t *testing.T) {
 	testtier.In(t, testtier.Versus)
 	quietCalls, disturbedCalls := testtier.Versus.Count(t, "QUIET", 5), testtier.Versus.Count(t, "BURSTS", 5)
-	const outage = "How long is the outage?"
-	simulated, quiet := versusCells(t, "sim"), map[shownCell]bool{}
+	simulated := versusCells(t, "sim")
 	for call := range quietCalls + disturbedCalls {
 		ctx, stop := context.WithCancel(t.Context())
 		var load sync.WaitGroup
@@ -29,84 +29,49 @@ func TestVersusCallsAgree(t *testing.T) {
 		if disturbed {
 			load.Go(func() { bursts(ctx, t) })
 		}
-		start, withheld := time.Now(), 0
+		start := time.Now()
 		cells := versusCells(t, "local")
 		stop()
 		load.Wait()
-		held := map[string]bool{}
 		for at, text := range cells {
-			held[at.lock] = held[at.lock] || text == "YES (sim)"
-		}
-		for at, text := range cells {
-			switch {
-			case text == "too busy":
-				withheld++
-			case at.question == "What does it cost?":
-			case text == "YES (sim)" && strings.HasPrefix(simulated[at], "YES"): // a real failover does not always meet the moment
-				t.Logf("call %d: %v: real servers held", call+1, at)
-			case text == "right (so far)" && simulated[at] == "right" && held[at.lock]:
-			case at.question != outage:
-				if text != simulated[at] {
-					t.Errorf("call %d: %v: %s, but the simulation has %s", call+1, at, text, simulated[at])
-				}
-			case text == "no outage" || text == "n/a":
-			case !disturbed:
-				quiet[at] = true
-			case !quiet[at] && simulated[at] == "no outage":
-				t.Errorf("call %d: %v: an outage that no quiet call has: %s", call+1, at, text)
+			if strings.HasPrefix(text, "two holders") != strings.HasPrefix(simulated[at], "two holders") {
+				t.Errorf("call %d: %v: %s, but the simulation has %s", call+1, at, text, simulated[at])
 			}
 		}
-		t.Logf("call %d: %s, bursts: %v, figures left out: %d", call+1, time.Since(start).Round(time.Second), disturbed, withheld)
+		t.Logf("call %d: %s, bursts: %v", call+1, time.Since(start).Round(time.Second), disturbed)
 	}
 }
 
 // The locks without a simulation have an answer in each row, and the same one in each call.
 func TestVersusOfAReview(t *testing.T) {
 	testtier.In(t, testtier.Versus)
-	lostWithServer := []string{"a server dies", "a master dies, replicas lag", "a server restarts", "a server restarts empty",
-		"a planned failover", "a server loses power", "a server hangs", "a connection breaks", "the network splits", "a write arrives late"}
-	broken := map[string]map[string][]string{
+	lostWithServer := []string{"a machine dies", "a master dies, replicas lag", "a server restarts", "a server restarts empty",
+		"a planned failover", "a server loses power", "a server hangs", "a connection breaks", "the network splits", "its write arrives late"}
+	broken := map[string][]string{
 		"etcd": {
-			"YES":       {"holder checks, then pauses", "the holder is suspended", "a write arrives late"},
-			"YES (bug)": {"a server hangs", "the holder is cut off", "the network splits"},
+			"the holder is paused", "the holder is suspended", "its write arrives late",
+			"a server hangs", "the holder is cut off", "the network splits", // a known bug of its client
 		},
-		"postgres":          {"YES": lostWithServer},
-		"postgres-hardened": {"YES": lostWithServer},
+		"postgres":          lostWithServer,
+		"postgres-hardened": lostWithServer,
 	}
 	for at, text := range versusCells(t, "local", "--workload", "payment", "--locks", "etcd,postgres,postgres:hardened") {
-		if at.question != "Can two clients have the lock?" {
-			continue
-		}
-		want := []string{"no", "n/a", "prevented"}
-		for answer, rows := range broken[at.lock] {
-			if slices.Contains(rows, at.line) {
-				want = []string{answer}
-			}
-		}
-		if !slices.Contains(want, text) {
-			t.Errorf("%v: %s, expected %q", at, text, want)
+		if slices.Contains(broken[at.lock], at.row) != (text == "two holders") || text == "unclear" {
+			t.Errorf("%v: %s", at, text)
 		}
 	}
 }
 
-type shownCell struct{ question, line, lock string }
+type shownCell struct{ row, lock string }
 
+// versusCells has the word of each fault, without its conditions.
 func versusCells(t *testing.T, world string, flags ...string) map[shownCell]string {
 	root := t.TempDir()
 	c := within(t, time.Hour, append([]string{"versus", "--on", world, "--results", root}, flags...)...)
 	admitPostgres(t, c.tmp)
 	c.expect(t, results.ExitExpected)
 	t.Log("\n" + c.out.String())
-	var saved struct {
-		Locks  []struct{ Name string }
-		Tables []struct {
-			Question string
-			Lines    []struct {
-				Title string
-				Cells []struct{ Text string }
-			}
-		}
-	}
+	var saved result.Table
 	dir, err := results.Latest(root)
 	if err == nil {
 		err = results.Load(dir, "versus.json", &saved)
@@ -115,11 +80,18 @@ func versusCells(t *testing.T, world string, flags ...string) map[shownCell]stri
 		t.Fatal(err)
 	}
 	cells := map[shownCell]string{}
-	for _, table := range saved.Tables {
-		for _, line := range table.Lines {
-			for i, cell := range line.Cells {
-				cells[shownCell{table.Question, line.Title, saved.Locks[i].Name}] = cell.Text
+	for _, row := range saved.Rows {
+		for _, cell := range row.Cells {
+			text := strings.ReplaceAll(string(cell.Answer), "-", " ")
+			switch {
+			case cell.Skip != nil:
+				text = "n/a"
+			case cell.Failed() && cell.Answer != result.Broken:
+				text = "two holders"
+			case cell.Held() && cell.Hammer.IsMeasured():
+				text = cell.Hammer.Work
 			}
+			cells[shownCell{row.Title, cell.Lock}] = text
 		}
 	}
 	return cells

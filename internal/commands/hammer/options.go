@@ -29,6 +29,8 @@ type Options struct {
 	Seed                  int64
 	// For, TTL and Every are 0 for a default that suits the locks and the faults.
 	For, TTL, Every time.Duration
+	// OurTTL replaces the default lease. Unlike TTL, it is not the choice of the user.
+	OurTTL time.Duration
 	// Rest is the time between a release and the next try of that worker. The times between other tries follow from it.
 	Rest time.Duration
 	// Persistence and DownAfter apply to each lock that does not set them. They may be zero.
@@ -83,7 +85,7 @@ const (
 
 // settings checks the numbers. It leaves For at 0 if the user gave none.
 func (o Options) settings() (s tally.Settings, err error) {
-	s = tally.Settings{Workers: o.Workers, Workload: o.Workload, TTL: cmp.Or(o.TTL, defaultTTL), For: o.For, Every: o.Every, Seed: o.Seed}
+	s = tally.Settings{Workers: o.Workers, Workload: o.Workload, TTL: cmp.Or(o.TTL, o.OurTTL, defaultTTL), For: o.For, Every: o.Every, Seed: o.Seed}
 	s.Rest, s.Keys = o.Rest, o.Keys
 	s.Retry = retryFor(o.Rest)
 	switch {

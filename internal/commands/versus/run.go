@@ -11,7 +11,9 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/checker/oracle"
 	"lockchaos/internal/cluster/local/process"
+	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus/load"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/commands/versus/rounds"
@@ -20,6 +22,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/worker"
+	"lockchaos/internal/text/redact"
 )
 
 // Batch returns the runs of the plan. The caller adds their world and their directory.
@@ -34,7 +37,7 @@ func (c *Comparison) Batch() runner.Batch {
 	if t.Settings.TTL >= 8*time.Second {
 		jobs *= 2
 	}
-	return runner.Batch{WorldName: t.World, Scenarios: c.plan.Scenarios(), Trials: 1, Jobs: jobs, Seed: runner.DefaultSeed, Suite: result.Suite}
+	return runner.Batch{WorldName: t.World, Scenarios: append(c.plan.Scenarios(), samplesOf(c.hammer)...), Trials: 1, Jobs: jobs, Seed: runner.DefaultSeed, Suite: result.Suite}
 }
 
 // Run measures all parts of the table. On real servers, it does one after the other, so that they do not disturb
@@ -45,6 +48,7 @@ func (c *Comparison) Batch() runner.Batch {
 func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string, progress io.Writer) (done bool, err error) {
 	t := c.plan.Table
 	t.Machine = batch.Machine
+	forHammer := batch // search replaces the scenarios
 	gate := load.NewGate()
 	gate.Helped = t.World == scenario.Remote
 	began := time.Now()
@@ -72,6 +76,9 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 		return false, err
 	}
 	runs.Read(c.Runs)
+	if err == nil && ctx.Err() == nil {
+		err = c.measureOutages(ctx, forHammer, progress)
+	}
 	if why := cmp.Or(context.Cause(ctx), unfinished); why != nil {
 		t.Unfinished = why.Error()
 	}
@@ -80,7 +87,7 @@ func (c *Comparison) Run(ctx context.Context, batch runner.Batch, args []string,
 		err = errors.Join(err, c.trim())
 	}
 	c.answer.Conclude()
-	return true, errors.Join(err, c.save())
+	return true, errors.Join(err, c.savePicture(), c.save())
 }
 
 // laterTurns is how often the cost is measured after the runs, at most. One turn is spare, for a busy machine.
@@ -145,6 +152,21 @@ func (c *Comparison) search(ctx context.Context, batch *runner.Batch, args []str
 		return slices.ContainsFunc(planned, isSame) && !slices.ContainsFunc(batch.Scenarios, isSame)
 	}
 	batch.Scenarios = slices.DeleteFunc(c.plan.Scenarios(), leftOut)
+	return err
+}
+
+// savePicture lets Porcupine draw two holders for each lock.
+func (c *Comparison) savePicture() (err error) {
+	var all []oracle.Shown
+	for _, l := range c.plan.Table.Locks {
+		if cell := l.Confirmed(); cell != nil {
+			all = append(all, oracle.Shown{Clash: cell.Evidence.Clash, Title: redact.Text(l.Label()) + ": " + cell.Row.Title})
+		}
+	}
+	if all != nil {
+		err = hammer.SavePicture(c.Dir, all)
+		c.plan.Table.HasPicture = err == nil
+	}
 	return err
 }
 

@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"lockchaos/internal/commands/versus/answer"
+	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/results"
 )
 
@@ -15,7 +15,7 @@ func (c *Comparison) trim() error {
 	if err := results.Load(c.Dir, results.SummaryFile, &sum); err != nil {
 		return err
 	}
-	evidence := answer.Trim(c.plan.Table)
+	evidence := c.unlinkOthers()
 	var kept []*results.Assessment
 	var err error
 	for _, a := range c.Runs {
@@ -30,4 +30,30 @@ func (c *Comparison) trim() error {
 	}
 	c.Runs, sum.Runs = kept, kept
 	return errors.Join(err, results.Save(c.Dir, results.SummaryFile, sum))
+}
+
+// unlinkOthers returns the runs that prove a check or a remedy, and removes the links to all others.
+func (c *Comparison) unlinkOthers() map[string]bool {
+	t, kept := c.plan.Table, map[string]bool{}
+	for _, check := range c.Describe().Checks {
+		kept[check.Run] = true
+	}
+	unlink := func(page string) string {
+		if kept[result.Run(page)] {
+			return page
+		}
+		return ""
+	}
+	for cell := range t.Cells() {
+		if cell.Remedy != nil {
+			kept[result.Run(cell.Remedy.Page)] = true
+		}
+		cell.Page = unlink(cell.Page)
+		for guard, d := range cell.Data {
+			d.Page = unlink(d.Page)
+			cell.Data[guard] = d
+		}
+	}
+	t.Trimmed = true
+	return kept
 }

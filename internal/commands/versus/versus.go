@@ -1,6 +1,6 @@
-// Package versus is the command chaos versus. It asks for each lock and each fault whether the fault can break the
-// lock, and puts the answers into one table. internal/search looks for the worst case in the simulation, and
-// internal/rounds runs it. internal/result has the table as data, and internal/answer prints it.
+// Package versus is the command chaos versus: the worst case for each cell of hammer's table, and the steps that fix it.
+// Package search looks for that case in the simulation, and rounds runs it. outages.go takes the outages from hammer.
+// Package result has the table as data, and answer prints it.
 package versus
 
 import (
@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus/answer"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/commands/versus/search"
@@ -58,6 +59,7 @@ func Defaults() Options {
 // Comparison is first a plan, and after Run also its result. Its JSON form is versus.json.
 type Comparison struct {
 	plan     *search.Plan // nil for a comparison that was read
+	hammer   *hammer.Call // nil if it has refused the settings
 	answer   *answer.Answer
 	keepRuns bool
 	// Dir is the directory of the saved runs and pages. Run sets it and Runs.
@@ -90,7 +92,7 @@ func Plan(o Options) (*Comparison, error) {
 		}
 	}
 	t.Command = o.Command
-	return &Comparison{plan: p, answer: &answer.Answer{Table: t}, keepRuns: o.KeepRuns}, nil
+	return &Comparison{plan: p, hammer: planOutages(t), answer: &answer.Answer{Table: t}, keepRuns: o.KeepRuns}, nil
 }
 
 // Sample simulates one part of the searches and random moments, and writes them for Run.
@@ -101,8 +103,8 @@ func (c *Comparison) Sample(bubble func(func()), part results.Shard, out io.Writ
 // endings has the ending of the saved page for each format.
 var endings = map[string]string{"terminal": ".txt", "html": ".html", "markdown": ".md", "json": ".json"}
 
-// Write writes the result in the format terminal, verbose, comment, markdown, html or json. verbose is terminal with all
-// tables, and html draws the runs in Dir. columns is the width of a terminal, or 0.
+// Write writes the result in the format terminal, verbose, comment, markdown, html or json. columns
+// is the width of a terminal, or 0.
 func (c *Comparison) Write(w io.Writer, format string, columns int) error {
 	c.answer.Dir = c.Dir
 	return c.answer.Write(w, format, columns)
@@ -132,9 +134,5 @@ func (c *Comparison) UnmarshalJSON(text []byte) error {
 	if err := json.Unmarshal(text, c.answer); err != nil {
 		return err
 	}
-	if err := c.answer.Link(); err != nil {
-		return err
-	}
-	search.NameRows(c.answer.Table)
-	return nil
+	return c.answer.Link()
 }

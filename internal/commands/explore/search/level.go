@@ -86,7 +86,7 @@ func (s *search) startJob(ctx context.Context, levels []*level, done chan<- fini
 		}
 		l.running++
 		isLast := l.depth == s.Depth || l.deeper > l.room || l.generated
-		job.Goal, job.Leaf = s.Goal, l.depth > 0 && job.Depth() == l.depth && isLast
+		job.Leaf = l.depth > 0 && job.Depth() == l.depth && isLast
 		go func() {
 			o, err := s.try(ctx, job)
 			done <- finished{job, o, l, err}

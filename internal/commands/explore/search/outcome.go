@@ -21,9 +21,6 @@ type Runner interface {
 // Job is a schedule, and what the search wants to know about it.
 type Job struct {
 	stepping.Job
-	// Goal is the ID of the finding to look for, whoever is to blame. If it is empty, every fault of the
-	// library counts.
-	Goal string `json:"goal,omitempty"`
 	// AnyBlame also counts the harm for which the checker does not blame the library.
 	AnyBlame bool `json:"any_blame,omitempty"`
 	// Leaf leaves out the deviations that would lead to the next level.
@@ -118,7 +115,7 @@ func (o *Outcome) judgeLock(job Job, r *stepping.Result, v *checker.Verdict) {
 		if isNeedlessError(f) && (r.UsedClients || len(job.Deviations) > 0) {
 			return false
 		}
-		isWanted := f.ID == job.Goal || job.Goal == "" && f.LibraryFault() || job.AnyBlame && isHarm(f)
+		isWanted := f.LibraryFault() || job.AnyBlame && isHarm(f)
 		return isWanted && (!r.Runaway || cause.IsRunaway(r.History, &f))
 	}
 	o.Faults = cause.Of(r.History, v, counts, r.Hit)
@@ -126,9 +123,7 @@ func (o *Outcome) judgeLock(job Job, r *stepping.Result, v *checker.Verdict) {
 		o.Doubt = cmp.Or(o.Doubt, r.Untested, cmp.Or(v.Reasons...))
 		o.Unseen = r.Unseen && o.Doubt != ""
 	}
-	if job.Goal == "" {
-		cause.Explain(o.Faults, r, v)
-	}
+	cause.Explain(o.Faults, r, v)
 }
 
 func lacksRenewals(c cause.Cause) bool {

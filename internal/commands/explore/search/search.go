@@ -23,7 +23,6 @@ type Search struct {
 	For     time.Duration // ends all work; 0 for no limit
 	Spare   time.Duration // ends only the levels that a verdict does not need, and does not count the time of the callers; 0 for no limit
 	Shard   *results.Shard
-	Goal    string // see Job
 	// First ends the search at the first fault. KeepGoing also searches the levels below a fault.
 	First, KeepGoing bool
 	// Allow, if set, selects the deviations.

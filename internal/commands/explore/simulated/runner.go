@@ -3,12 +3,9 @@ package simulated
 import (
 	"context"
 	"errors"
-	"fmt"
 
-	"lockchaos/checker"
 	"lockchaos/internal/commands/explore/search"
 	"lockchaos/internal/commands/explore/stepping"
-	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/standstill"
 )
 
@@ -35,18 +32,4 @@ func (r Runner) Run(_ context.Context, job search.Job) (*search.Outcome, error) 
 		return nil, err
 	}
 	return search.Judge(job, result)
-}
-
-// TwoHolders searches for the fewest deviations after which the servers have promised a built-in lock to
-// two hosts at once. No holder overruns its lease. One deviation hits at most maxNodes nodes. The first of
-// Report.Faults is the answer.
-func TwoHolders(ctx context.Context, bubble func(func()), lock string, options map[string]any, maxNodes, depth int) (*search.Report, error) {
-	subject, err := search.NewSubject(lock, stepping.Subject{World: scenario.Simulation, Options: options})
-	if err != nil {
-		return nil, fmt.Errorf("search for two holders: %w", err)
-	}
-	return search.Search{
-		Subject: subject, Runner: Runner{subject, bubble}, Depth: depth, Goal: checker.DoubleGrant, First: true,
-		Allow: func(d stepping.Deviation) bool { return d.Kind != stepping.Overrun && d.Nodes.Len() <= maxNodes },
-	}.Run(ctx)
 }

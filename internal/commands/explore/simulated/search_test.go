@@ -72,20 +72,6 @@ func TestCorrectLocks(t *testing.T) {
 	}
 }
 
-func TestTwoHolders(t *testing.T) {
-	testtier.In(t, testtier.Long)
-	for _, c := range []struct {
-		lock           string
-		maxNodes, want int
-	}{{"redsync-single", 1, 1}, {"redlock", 3, 1}, {"redlock", 2, 2}} {
-		r, err := TwoHolders(t.Context(), bubble(t), c.lock, oneTry, c.maxNodes, 2)
-		if err != nil || len(r.Faults()) == 0 || r.Faults()[0].Depth() != c.want || !r.Complete(c.want-1) {
-			t.Fatalf("%v: %v, %s", c, err, r.Answer())
-		}
-		t.Log(c, r.Faults()[0].Schedule, r.Notes())
-	}
-}
-
 // A deviation still happens if the grants before it differ from those of the run that has offered it.
 func TestAnyOrder(t *testing.T) {
 	subject, _ := search.NewSubject("single", stepping.Subject{})

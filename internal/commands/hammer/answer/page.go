@@ -24,6 +24,9 @@ import (
 //go:embed page.css
 var pageCSS string
 
+// CSS has the classes of a page.
+var CSS = drawing.CSS + drawing.CourseCSS + drawing.CalmCSS + pageCSS
+
 // Page returns the answer for a browser or a printer. Its commands name the runs in dir, which may be "".
 func Page(r *tally.Result, dir string) document.Document {
 	t := tableOf(r)
@@ -32,7 +35,7 @@ func Page(r *tally.Result, dir string) document.Document {
 	pictures := slices.Concat(bugs, t.bestPicture(d.onLock, bugs != nil),
 		panel("panel", "What does a year cost?", t.yearChart(), document.Paragraphs(document.Usual, d.onYear)))
 	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.legend()), t.linkToPorcupine(dir))
-	return document.Document{Title: t.title(), CSS: drawing.CSS + drawing.CourseCSS + drawing.CalmCSS + pageCSS, Blocks: slices.Concat(
+	return document.Document{Title: t.title(), CSS: CSS, Blocks: slices.Concat(
 		aside(heading(r)),
 		d.failures,
 		d.warnings,

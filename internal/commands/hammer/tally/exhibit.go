@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
+	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/redact"
@@ -39,6 +40,22 @@ func (c *analyser) exhibitOfIncident(x *conflict) Exhibit {
 		c.addFaultsNear(&e, period{From: x.from, To: x.to})
 	}
 	return e
+}
+
+// FirstExhibit returns the evidence of the first incident in a run whose faults are no tries of ours, or nil.
+func FirstExhibit(run Run) *Exhibit {
+	c, err := newAnalyser(run)
+	if err != nil { // the checker has read the same history
+		return nil
+	}
+	c.faults, c.isRandom = nil, true
+	for i, f := range c.r.Faults {
+		c.faults = append(c.faults, &fault{kind: plan.Random, try: i + 1, parts: []*facts.Fault{f}})
+	}
+	if all := c.incidents(); len(all) > 0 {
+		return new(c.exhibitOfIncident(all[0]))
+	}
+	return nil
 }
 
 // exhibitOfTry takes the time in which the jobs of a try were late. It returns nil if an incident is the evidence.
@@ -160,11 +177,16 @@ func (r *Result) SavePicture(dir string) error {
 	if all == nil {
 		return nil
 	}
-	var page bytes.Buffer
-	err := oracle.DrawClashes(all, pictureCaption, &page)
-	if err == nil {
-		err = results.SaveBytes(dir, Picture, page.Bytes())
-	}
+	err := SaveClashes(dir, all)
 	r.HasPicture = err == nil
 	return err
+}
+
+// SaveClashes saves the file Picture.
+func SaveClashes(dir string, all []oracle.Shown) error {
+	var page bytes.Buffer
+	if err := oracle.DrawClashes(all, pictureCaption, &page); err != nil {
+		return err
+	}
+	return results.SaveBytes(dir, Picture, page.Bytes())
 }

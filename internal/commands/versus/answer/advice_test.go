@@ -13,7 +13,7 @@ import (
 )
 
 func TestAdviceFollowsTheTable(t *testing.T) {
-	const single, redlock = 0, 1
+	const redlock = 1
 	s := result.Defaults()
 	s.Workload = "payment"
 	base := answered(t, s, "no-fault dies hangs clock-jump paused", isPaused, "single", "redlock")
@@ -28,51 +28,34 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 			}
 		}
 	}
-	inARace := func(table *result.Table) {
-		c := table.Row("clock-jump").Cells[redlock]
-		c.Answer, c.Search.Only = result.TwoHolders, result.When(result.Race, "with a bare majority")
-	}
-	jump := answer("clock-jump", single, result.TwoHolders)
 	for name, c := range map[string]struct {
 		changes     []change
 		says, omits string
 	}{
-		"the guard of the workload":  {nil, `each lock failed in the row "holder checks, then pauses". Guard the data with a unique key for the order`, "fence"},
-		"hammer chooses the lock":    {nil, "hammer --locks 'single,redlock' --ttl 3s", "that these runs support"},
-		"machines buy no safety":     {nil, "redlock is safer in no row.", "did not fail"},
-		"machines buy safety":        {[]change{jump}, `redlock is safer: it did not fail in "a server's clock jumps".`, "no row"},
-		"a failure keeps its need":   {[]change{jump, inARace}, `redlock is safer in "a server's clock jumps": there, it failed only with a bare majority.`, "no row"},
-		"so does a further failure":  {[]change{inARace}, `redlock is less safe: it failed in "a server's clock jumps", with a bare majority.`, "only with"},
-		"failures choose no lock":    {[]change{jump}, "hammer --locks 'single,redlock' ", "take redlock"},
-		"it fails without a fault":   {[]change{answer("no-fault", single, result.TwoHolders)}, "hammer --locks redlock ", "single,"},
-		"nobody gets the lock":       {[]change{answer("dies", single, result.NeverGranted)}, "hammer --locks redlock ", "single,"},
+		"the guard of the workload":  {nil, `each lock failed in the row "the holder is paused". Guard the data with a unique key for the order`, "fence"},
 		"a lock has not failed":      {[]change{answer("paused", redlock, result.Unclear)}, "do not rely on a lock: single failed here", "each lock failed"},
-		"an undecided cell":          {[]change{jump, answer("clock-jump", redlock, result.Unclear)}, "in the runs that were decided", "did not fail"},
+		"an undecided cell":          {[]change{answer("clock-jump", redlock, result.Unclear)}, "in the runs that were decided", "in each run"},
 		"only a fence protects":      {[]change{damage(2, 3)}, "Guard the data with a fence on reads and writes", "unique key"},
-		"no guard protects the data": {[]change{damage(1, 2, 3)}, "These runs proved no guard", "With that guard"},
+		"no guard protects the data": {[]change{damage(1, 2, 3)}, "These runs proved no guard", "Guard the data"},
 	} {
 		table := reloaded(t, base).Table
 		for _, change := range c.changes {
 			change(table)
 		}
-		got := strings.Join(each(advice(table), point.String), " ")
+		got := advice(table)
 		if !strings.Contains(got, c.says) || strings.Contains(got, c.omits) {
 			t.Errorf("%s: expected %q and no %q in: %s", name, c.says, c.omits, got)
 		}
 	}
 }
 
-func TestHammerGetsTheSameSettings(t *testing.T) {
+func TestAllChangesGetTheSameSettings(t *testing.T) {
 	s := result.Defaults()
-	s.TTL, s.Work, s.Persistence, s.GivenDownAfter = 8*time.Second, time.Second, "snapshots", s.DownAfter
-	a := answered(t, s, "dies paused", isPaused, "single", "sentinel:stock")
-	a.World = scenario.Simulation
-	const want = "hammer --locks 'single,sentinel:stock' --ttl 8s --persistence snapshots --down-after 1s --work 1s --on sim\n"
-	if text := terminal(t, reloaded(t, a), false); !strings.Contains(text, want) {
-		t.Error(text)
-	}
-	if text := terminal(t, answered(t, s, "dies paused", isPaused, "single"), false); strings.Contains(text, "which lock") {
-		t.Errorf("one lock is no choice:\n%s", text)
+	s.TTL, s.Persistence, s.GivenDownAfter = 8*time.Second, "snapshots", s.DownAfter
+	a := answered(t, s, "paused", isPaused, "sentinel:stock")
+	a.World, a.Locks[0].Mended = scenario.Simulation, "sentinel:stock:wait=1"
+	if got := a.Call(result.Suite, a.Locks[0].Mended); !strings.HasSuffix(got, " versus --locks 'sentinel:stock:wait=1' --ttl 8s --persistence snapshots --down-after 1s --on sim") {
+		t.Error(got)
 	}
 }
 
@@ -109,7 +92,7 @@ func TestEarlierTableLosesItsHarmfulLines(t *testing.T) {
 	restarts.Cells[0].Remedy = &result.Remedy{Lines: []string{"a harmful line"}, Answer: result.OneHolder}
 	restarts.Cells[1].Search.Only = &result.Condition{Short: "8s", Words: "with a TTL of 8s"}
 	for format, text := range allFormats(t, reloaded(t, a)) {
-		for words, shown := range map[string]bool{"Take redlock": false, "a harmful line": false, "some of them did harm": true, "the fewest machines": true, "Not seen with a TTL of 3s": true} {
+		for words, shown := range map[string]bool{"Take redlock": false, "a harmful line": false, "some of them did harm": true, "a lock is not enough": true, "Not seen with a TTL of 3s": true} {
 			if strings.Contains(text, words) != shown {
 				t.Errorf("the %s has %q: %t", format, words, !shown)
 			}

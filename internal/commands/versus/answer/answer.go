@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
+	"strings"
 
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/text/plural"
@@ -14,9 +15,9 @@ import (
 // earlier release gets today's advice.
 type Answer struct {
 	*result.Table
-	// Conclusion and Tables have the advice and the main tables, for programs.
-	Conclusion []string `json:"conclusion"`
-	Tables     []Grid   `json:"tables,omitempty"`
+	// Conclusion has the advice, for programs. Only earlier releases have Tables.
+	Conclusion []string     `json:"conclusion"`
+	Tables     []savedTable `json:"tables,omitempty"`
 	// Notes and Interventions need more of the columns than the JSON has.
 	Notes         []string `json:"notes"`
 	Interventions []string `json:"interventions,omitempty"`
@@ -27,11 +28,7 @@ type Answer struct {
 // Conclude fills the fields from a table that has just run.
 func (a *Answer) Conclude() {
 	t := a.Table
-	a.Conclusion = nil
-	for _, p := range advice(t) {
-		a.Conclusion = append(a.Conclusion, p.String())
-	}
-	a.Tables = append([]Grid{holdersGrid(t), outageGrid(t), dataGrid(t), costGrid(t)}, filled(smallestGrid(t))...)
+	a.Conclusion = append([]string{}, sentences(advice(t))...)
 	a.Notes, a.Interventions = slices.Concat(disagreements(t), limits(t)), interventions(t)
 }
 
@@ -44,6 +41,14 @@ func (a *Answer) JSON(w io.Writer) error {
 
 // sentences leaves out the empty ones.
 func sentences(all ...string) []string { return where(all, func(s string) bool { return s != "" }) }
+
+// sentence gives a clause its capital and its full stop.
+func sentence(clause string) string {
+	if clause == "" || strings.HasPrefix(clause, "chaos ") {
+		return clause + "."
+	}
+	return strings.ToUpper(clause[:1]) + strings.TrimSuffix(clause[1:], ".") + "."
+}
 
 // where returns the items that fit, or nil.
 func where[T any](all []T, fits func(T) bool) (some []T) {

@@ -24,7 +24,7 @@ func answered(t *testing.T, s result.Settings, rows string, fails func(*result.C
 	table := p.Table
 	for c := range table.Cells() {
 		c.Answer, c.Data = result.OneHolder, map[string]result.Data{table.Guards[0].Name: {}}
-		c.Traffic, c.Search.Simulated = &result.Traffic{Whole: c.Column.Machines == 1}, 1
+		c.Search.Simulated = 1
 		if !fails(c) {
 			continue
 		}
@@ -47,7 +47,6 @@ func reloaded(t *testing.T, a *Answer) *Answer {
 	if err := errors.Join(json.Unmarshal([]byte(written(t, a, "json")), saved), saved.Link()); err != nil {
 		t.Fatal(err)
 	}
-	search.NameRows(saved.Table)
 	return saved
 }
 

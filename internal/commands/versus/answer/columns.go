@@ -21,20 +21,19 @@ func heading(t *result.Table) string {
 	if t.World == scenario.Simulation {
 		where = "Simulated"
 	}
-	text := fmt.Sprintf("%s: %s, %d clients, TTL %s, work %s", where, s.Workload, s.Hosts, s.TTL, s.Work)
+	text := fmt.Sprintf("The worst case of each fault. %s: %s, %d workers, TTL %s, work %s", where, s.Workload, s.Hosts, s.TTL, s.Work)
 	if s.Persistence != "" && slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return l.Setup.Persistence == s.Persistence }) {
 		text += ", persistence " + s.Persistence
 	}
 	if slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return l.Setup.DownAfter == s.DownAfter && !l.Elects() }) {
 		text += ", down-after " + s.DownAfter.String()
 	}
-	return text
+	return text + ". Each holder checks its lease before it writes."
 }
 
-// title asks the question that a page answers.
 func title(t *result.Table) string {
 	heads := each(grouped(t.Locks, head), func(g group[*result.Lock]) string { return g.text })
-	return "The same faults for " + plural.List(heads, "and")
+	return "The worst case for " + plural.List(heads, "and")
 }
 
 func head(l *result.Lock) string { return cmp.Or(l.Head, l.Name) }
@@ -73,7 +72,10 @@ func ourSettings(t *result.Table) []string {
 func warnings(t *result.Table) []string {
 	all := sentences(t.WhySimulated)
 	if t.MissedFailures() {
-		all = append(all, "An earlier release made this table, and missed some failures. Repeat it before you rely on a \"no\".")
+		all = append(all, "An earlier release made this table, and missed some failures. Repeat it before you rely on a \"one holder\".")
+	}
+	if t.WhyNoOutages != "" {
+		all = append(all, "No outage was measured, because hammer refuses "+t.WhyNoOutages+".")
 	}
 	for _, l := range t.Locks {
 		for _, caveat := range l.Caveats {
@@ -86,7 +88,7 @@ func warnings(t *result.Table) []string {
 // Gap is a missing result.
 type Gap struct {
 	// Words is plain. Reason is the message of the run, which only a terminal shows.
-	Words, Reason, Page string
+	Words, Reason string
 }
 
 // Gaps lists the results that are missing although they were planned. A figure that a busy machine spoilt is none.
@@ -94,7 +96,7 @@ func Gaps(t *result.Table) (all []Gap) {
 	unrun := 0
 	for c := range t.Cells() {
 		if doubt := c.Doubt(); doubt != "" {
-			all = append(all, Gap{cellName(c) + ": a run proved nothing", clean.Line(doubt, 2*width), c.Page})
+			all = append(all, Gap{cellName(c) + ": a run proved nothing", clean.Line(doubt, 2*width)})
 		} else if len(c.Doubts) > 0 {
 			unrun++
 		}

@@ -3,7 +3,6 @@ package answer
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"strings"
 
 	"lockchaos/internal/cluster"
@@ -15,13 +14,9 @@ import (
 // Describe returns the comparison in the shape of all results. It has a check for each cell, and for each guard
 // on each lock. A lock that fails is Known: a comparison expects nothing.
 func Describe(t *result.Table) *results.Result {
-	points := advice(t)
 	r := &results.Result{
 		Kind: results.KindVersus, World: t.World, Started: t.Started, Complete: true, Page: result.Suite + ".html",
-		Answer: strings.Join(each(points[:min(len(points), 2)], point.String), " "),
-	}
-	if len(points) > 0 {
-		r.Decision = points[0].Text
+		Answer: advice(t), Decision: advice(t),
 	}
 	var columns []*column.Column
 	for _, l := range t.Locks {
@@ -53,7 +48,7 @@ func checks(t *result.Table, l *result.Lock, name string) (all []results.Check) 
 		check := results.Check{Name: name + ": the data is right, guard " + g.Name, Status: results.Passed}
 		switch p := t.Protection(l, g); {
 		case p.State == result.DataWrong:
-			check.Status, check.Words, check.Run = results.Known, "wrong data, for example in the row "+rowName(p.Cell), runOf(p.Cell.Data[g.Name].Page)
+			check.Status, check.Words, check.Run = results.Known, "wrong data, for example in the row "+rowName(p.Cell), result.Run(p.Cell.Data[g.Name].Page)
 		case !p.IsRight(): // the cells have the gaps
 			continue
 		}
@@ -72,58 +67,15 @@ func checks(t *result.Table, l *result.Lock, name string) (all []results.Check) 
 func checkOf(c *result.Cell) results.Check {
 	switch {
 	case c.Answer.Failed(), c.State() == result.NoGrant:
-		what := strings.ReplaceAll(string(c.Answer), "-", " ")
-		if only := conditionOf(c); only != "" {
-			what += ", seen " + only
+		what := cmp.Or(c.Cause, strings.ReplaceAll(string(c.Answer), "-", " "))
+		if only := c.Search.Only; only != nil {
+			what += ", seen " + only.Words
 		}
-		return results.Check{Status: results.Known, Words: what + ": " + c.Story, Run: runOf(c.Page)}
+		return results.Check{Status: results.Known, Words: what + ": " + c.Story, Run: result.Run(c.Page)}
 	case c.Failed():
 		return results.Check{Status: results.Known, Words: "the lock failed only in the simulation"}
 	case !c.Held():
-		return results.Check{Status: results.Unanswered, Words: strings.Join(c.Doubts, "; "), Run: runOf(c.Page)}
+		return results.Check{Status: results.Unanswered, Words: strings.Join(c.Doubts, "; "), Run: result.Run(c.Page)}
 	}
 	return results.Check{Status: results.Passed}
-}
-
-// runOf returns the folder of the run with a page, or "".
-func runOf(page string) string {
-	dir, _ := path.Split(page)
-	return strings.TrimSuffix(dir, "/")
-}
-
-// Trim removes the links to all runs but the evidence of a check or of the page. It returns the folders of these runs.
-func Trim(t *result.Table) map[string]bool {
-	kept := map[string]bool{}
-	for _, c := range Describe(t).Checks {
-		kept[c.Run] = true
-	}
-	for _, page := range shownPages(t) {
-		kept[runOf(page)] = true
-	}
-	unlink := func(page string) string {
-		if kept[runOf(page)] {
-			return page
-		}
-		return ""
-	}
-	for c := range t.Cells() {
-		if c.Remedy != nil {
-			kept[runOf(c.Remedy.Page)] = true
-		}
-		c.Page = unlink(c.Page)
-		for guard, d := range c.Data {
-			d.Page = unlink(d.Page)
-			c.Data[guard] = d
-		}
-		if c.Traffic != nil {
-			c.Traffic.Page = unlink(c.Traffic.Page)
-		}
-	}
-	for _, l := range t.Locks {
-		if c := l.MendedOutage; c != nil && c.Traffic != nil {
-			c.Page, c.Traffic.Page, c.Data = "", "", nil
-		}
-	}
-	t.Trimmed = true
-	return kept
 }

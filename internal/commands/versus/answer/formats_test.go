@@ -8,9 +8,11 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/stats"
 	"lockchaos/internal/testkit/golden"
 )
@@ -22,7 +24,12 @@ func mixed(t *testing.T) *Answer {
 	a.Row("restarts-empty").Cells[2].Search.Only = result.When(result.Race, "in a race").And(result.When(result.SlowDisk, "with a slow disk"))
 	for _, c := range where(a.Locks[3].Cells, func(c *result.Cell) bool { return c.Skip == nil }) {
 		c.Answer, c.Doubts = result.Unclear, []string{result.NotRun}
-		c.Data, c.Traffic = nil, nil
+		c.Data = nil
+	}
+	for i, h := range []*hammer.Cell{
+		{Work: "down", Tone: document.Costly}, {Condition: "The outage is unknown."}, {Work: "ok", Tone: document.Good},
+	} {
+		a.Row(result.Dies).Cells[i].Hammer = h
 	}
 	loop := func(median time.Duration) []runner.Loop {
 		return slices.Repeat([]runner.Loop{{Median: median, P99: 2 * median, Rate: 1 / median.Seconds()}}, 4)
@@ -52,36 +59,20 @@ func TestFormatsAgree(t *testing.T) {
 				t.Fatalf("the %s lacks %q at its place", format, words)
 			}
 		}
-		for _, p := range where(advice(a.Table), func(p point) bool { return !p.isDetail || format != "terminal" && format != "comment" }) {
-			for _, text := range append([]string{p.Text}, p.Items...) {
-				next(text)
-			}
+		for _, words := range []string{a.Row("restarts-empty").Title, "two holders", "one holder", "two holders (1)", "Further faults", "(1) Seen in a race, and with a slow disk.", advice(a.Table)} {
+			next(words)
 		}
-		for _, line := range saved.Tables[0].Lines {
-			next(line.Title)
-			for _, e := range line.Entries {
-				text, _, _ := strings.Cut(e.Text, " (")
-				next(text)
-			}
-		}
-		next("[1] Seen in a race, and with a slow disk.")
 	}
 }
 
-// A sentence names a row in quotes, and the reader must find that name in the table.
-func TestARowHasOneName(t *testing.T) {
-	a := answered(t, result.Defaults(), "", func(c *result.Cell) bool { return isPaused(c) || c.Lock == "sentinel" && c.Row.Single }, "single", "sentinel", "redlock")
-	texts := each(advice(a.Table), point.String)
-	texts = append(texts, each(debate(a.Table), func(o objection) string { return o.Where })...)
-	texts = append(texts, smallest(a.Locks[1]).Detail)
-	names := regexp.MustCompile(`"([^"]+)"`).FindAllStringSubmatch(strings.Join(texts, " "), -1)
-	for _, name := range names {
-		if !slices.ContainsFunc(a.Rows, func(r *result.Row) bool { return r.Title == name[1] }) {
-			t.Errorf("no row has the name %s", name[0])
+// Only work that goes on is green, and only hammer measures that.
+func TestOneHolderIsNotGreen(t *testing.T) {
+	a := mixed(t)
+	for c := range a.Cells() {
+		cell, _ := (&table{Table: a.Table}).outcome(c)
+		if isOK := c.Row.ID == result.Dies && c.Lock == "redlock"; isOK != (cell.Tone == document.Good) || isOK != (cell.Text == "ok") {
+			t.Errorf("%s: %+v", cellName(c), cell)
 		}
-	}
-	if len(names) < 20 {
-		t.Errorf("only %d names", len(names))
 	}
 }
 
@@ -104,24 +95,23 @@ func TestFewSeedsShowNoRate(t *testing.T) {
 	a.Rows[0].Cells[0].Rate = new(stats.NewRate(1, 1))
 	for seeds, shown := range map[int]bool{20: false, leastSeeds: true} {
 		a.Settings.Seeds = seeds
-		if strings.Contains(written(t, a, "html"), "at a random moment?") != shown {
+		if strings.Contains(written(t, a, "html"), "At a random moment") != shown {
 			t.Errorf("%d seeds: a rate is shown: %v", seeds, !shown)
 		}
 	}
 }
 
-func TestOwnTTLComesFirst(t *testing.T) {
+func TestOtherTimesAreACondition(t *testing.T) {
 	a := answered(t, result.Defaults(), "dies-unreplicated paused", func(*result.Cell) bool { return true }, "sentinel:stock")
 	c := a.Rows[0].Cells[0]
 	c.Search.Only, c.Remedy = result.When(result.OtherTimes, "with a TTL of 44s"), &result.Remedy{Answer: result.Unclear}
 	for format, text := range allFormats(t, a) {
-		steps, table := strings.Index(text, "With a TTL of 3s, the lock failed in 1 of 2 rows"), strings.Index(text, "not at 3s [1]")
-		if steps < 0 || steps > strings.Index(text, "If two holders") || table < 0 || !strings.Contains(text, "Not seen with your TTL of 3s, but YES with a TTL of 44s.") {
+		if !strings.Contains(text, "With a TTL of 3s, the lock failed in 1 of 2 rows") || !strings.Contains(text, "(1) Seen with a TTL of 44s. Not seen with a TTL of 3s.") {
 			t.Errorf("%s: %s", format, text)
 		}
 	}
 	c.Rate = new(stats.NewRate(1, 1)) // a random moment has the user's TTL
-	if text := terminal(t, a, false); strings.Contains(text, "not at 3s") || strings.Contains(text, "Not seen") {
+	if text := terminal(t, a, false); strings.Contains(text, "Not seen") {
 		t.Error(text)
 	}
 }
@@ -136,22 +126,6 @@ func TestStrongerRemedyReplacesTheWeaker(t *testing.T) {
 	want := regexp.MustCompile(`B. Wait until 1 .* C. Wait until 2 of 2 replicas have the lock - Closes: a server hangs, together with A - Replaces: B`)
 	if text := allFormats(t, a)["terminal"]; !want.MatchString(text) {
 		t.Error(text)
-	}
-}
-
-func TestSmallestClaimsNoBoundWithoutAnAnswer(t *testing.T) {
-	for want, s := range map[string]result.Smallest{
-		"more than 3: ": {Searched: 3},
-		"inconclusive: no set of up to 3 faults broke it; inconclusive sets: 1": {Searched: 3, Unclear: [][]string{{"c"}}},
-		`at most 2: "a" + "b" or "c"; inconclusive sets: 1`:                     {Searched: 2, Sets: [][]string{{"a", "b"}, {"a", "c"}}, Unclear: [][]string{{"c"}}},
-	} {
-		if e := setsEntry(&s); e.Text+": "+e.Detail != want {
-			t.Errorf("%+v", e)
-		}
-	}
-	l := mixed(t).Locks[2]
-	if e := smallest(l); e.Text != "2 or more" || !strings.HasSuffix(e.Detail, `; 1 in a race, and with a slow disk: "a server restarts empty"`) {
-		t.Errorf("%+v", e)
 	}
 }
 

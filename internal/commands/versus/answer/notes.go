@@ -43,14 +43,14 @@ func interventions(t *result.Table) []string {
 	syncsEachSecond := func(l *result.Lock) bool { return l.Setup.Persistence == cluster.PersistEverySec }
 	holder := fmt.Sprintf("Each holder checks its lease before it writes. Without renewals, it keeps the lock for at most %s, 90 %% of its lease. "+
 		"A holder that does less can fail in each row.", t.Settings.Hold())
-	return append([]string{holder, "Each client retries at its own pace, so that their tries do not coincide. Outages can be longer if they do."}, notesOn(t, []note{
+	return append([]string{holder}, notesOn(t, []note{
 		{syncsEachSecond, "a kill loses no write, because a run first stops the syncs with CONFIG SET. So a restart is also tried with a slow disk, where it does. Before a power loss, a run forces one sync."},
 		{func(l *result.Lock) bool { return isRedis(l) && l.Setup.Persistence != cluster.PersistSnapshots }, "the servers take no snapshots. A snapshot is almost always older than a lock, so it would not save one."},
 		{func(l *result.Lock) bool { return isRedis(l) && !l.Setup.NoEviction }, "to fill a server, a run lowers maxmemory with CONFIG SET. Yours evicts the lock only when it is full."},
 		{func(l *result.Lock) bool { return isRedis(l) && isReal }, "a server pauses its writes for a moment while a run sets its clock. An observer reads its replication stream, but never counts as a replica."},
 		{hasShortTimers, "each Sentinel has another down-after, so that the first election succeeds. They poll faster than by default, with failover-timeout 2s, a TILT of 0.5s and parallel-syncs 2. " +
-			"Your failover can take seconds longer, and minutes after a second fault: add :stock for the timers of Redis. Each \"no\" that needs a quick failover says so."},
-		{hasSentinels, "some tries set replica-priority, so that the replica that lags becomes the master. Each YES that needs this says so."},
+			"Your failover can take seconds longer, and minutes after a second fault: add :stock for the timers of Redis. Each cell that needs a quick failover says so."},
+		{hasSentinels, "some tries set replica-priority, so that the replica that lags becomes the master. Each cell that needs this says so."},
 		{func(l *result.Lock) bool { return isRedis(l) && l.System.Replicas > 0 && !l.Setup.StockTimers }, "a master pings its replicas each second, and sends them a full copy without delay."},
 		{func(l *result.Lock) bool { return l.System.Sharded }, fmt.Sprintf("the node timeout is half of down-after, not 15s. The client reloads the slots after %s, not 1m.", host.ClusterReload)},
 		{isManaged, "the servers imitate a managed Redis. A dead primary drops its connections, a planned failover demotes it, a hung one falls silent, and a split leaves two primaries. " +
@@ -66,8 +66,11 @@ func interventions(t *result.Table) []string {
 // limits says what the table assumes, and what it did not try.
 func limits(t *result.Table) []string {
 	s, isReal := t.Settings, t.World != scenario.Simulation
-	all := []string{fmt.Sprintf("Outages use %s of work on a counter. A lasting fault is repaired after a lease, a failover and the timeouts of the clients would be over. "+
-		"A delayed request can then still take the lock for a client that has given up.", s.Work)}
+	all := []string{"Each outage is that of hammer, on a counter. A row that hammer lacks reads \"" + oneHolder + "\", and its work may still stop."}
+	if isReal {
+		all = append(all, "A plain loop measures the cost, without faults. Times are medians, with the digits on which up to three turns agree. "+
+			"The round trip is added between workers and servers, and between a Redis and its replicas.")
+	}
 	if t.Machine.AcceptsDials {
 		all = append(all, results.NotSilent)
 	}
@@ -79,8 +82,6 @@ func limits(t *result.Table) []string {
 			return hasSentinels(l) && l.Theirs == nil && l.Setup.DownAfter < column.StockDownAfter
 		},
 			fmt.Sprintf("down-after is shorter than its default of %s. The outage of a failover grows with it: set --down-after.", column.StockDownAfter)},
-		{func(l *result.Lock) bool { return l.CanHarden() && !l.Hardened && !hasHardenedTwin(t, l) }, "the column is not hardened. Add :" + column.Hardened + " to a lock to try the documented safeguards."},
-		{isManaged, "an outage depends on the client, and many never come back from a demoted primary. chaos hammer measures that for each worker."},
 		{(*result.Lock).IsRedlock, "a bare majority, such as three of five servers, needs no fault: two clients ask at once. One server that loses the lock is then enough."},
 		{func(l *result.Lock) bool { return l.Lock.Tries > 1 }, "redsync repeats a refused try within one acquire, after a pause. That changes the outages, and the cost with several clients."},
 		{hasSentinels, "a master that wakes in the middle of its failover may still have a replica, which confirms a lock that its successor lacks."},

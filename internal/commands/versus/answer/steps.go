@@ -5,86 +5,75 @@ import (
 	"slices"
 
 	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/plural"
 )
 
 // This file words the remedies of a column.
 
-// changes says what closes the failures of one column.
-type changes struct {
-	Title      string
-	Intro      []string
-	Safeguards []safeguard
-	// Rest names the failures that stay. Command tries all safeguards together, or is "".
-	Rest    []string
-	Command string
-}
-
-// safeguard is a remedy with the rows that it closes.
-type safeguard struct {
-	Letter, Title, Price    string
-	Closes, Steps, Untested []string
-	// Replaces has the letter of a weaker form, or "". Proofs has the run that passed for each of Closes.
-	Replaces string
-	Proofs   []string
-}
-
-// allChanges returns the remedies of the user's own columns, and those of the hardened ones.
-func allChanges(t *result.Table) (users, others []changes) {
+// steps has the changes for the user's own columns. A terminal only names those of the hardened ones.
+func steps(t *result.Table) (all blocks) {
+	var plain []*result.Lock
 	for _, l := range t.Locks {
-		switch {
-		case !l.Has(func(c *result.Cell) bool { return c.Remedy != nil }):
-		case l.IsUsers():
-			users = append(users, changesOf(t, l, "Steps for "+l.Label()))
-		case l.Remedies() != nil:
-			others = append(others, changesOf(t, l, "What closes a YES of "+l.Label()))
+		switch remedies := l.Remedies(); {
+		case l.IsUsers() && l.Has(func(c *result.Cell) bool { return c.Remedy != nil }):
+			all = append(all, document.Details{Summary: "Steps for " + l.Label(), Blocks: stepsOf(t, l)})
+		case remedies != nil && t.Edition == remedy.Edition:
+			titles := each(remedies, func(r remedy.Remedy) string { return r.Title })
+			all = append(all, list("Runs proved these fixes for "+l.Label()+". The page and -v have their steps:", titles...))
+			all = append(all, folded(document.Full, "Steps for "+l.Label(), stepsOf(t, l)...))
+		case l.CanHarden() && !l.Hardened && !l.IsUsers() && hasFailed(l) && !hasHardenedTwin(t, l):
+			plain = append(plain, l)
 		}
 	}
-	return users, others
+	if plain != nil {
+		all = append(all, document.Paragraph{Text: "For the steps that fix " + labels(plain) + ", append your settings as :config=FILE, or those of Redis as :stock."})
+	}
+	return all
 }
 
-func changesOf(t *result.Table, l *result.Lock, title string) changes {
+func hasHardenedTwin(t *result.Table, l *result.Lock) bool {
+	return slices.ContainsFunc(t.Locks, func(o *result.Lock) bool { return o.Head == l.Head && o.Variant == column.Hardened })
+}
+
+func stepsOf(t *result.Table, l *result.Lock) blocks {
 	if t.Edition < remedy.Edition {
-		return changes{Title: title, Intro: []string{"An earlier release proposed changes, and some of them did harm. Repeat the command to get safe steps."}}
+		return document.Paragraphs(document.Usual, "An earlier release proposed changes, and some of them did harm. Repeat the command to get safe steps.")
 	}
-	x := changes{Title: title, Rest: remaining(l)}
-	if l.IsUsers() {
-		x.Intro = ownTimes(t, l)
-	}
-	remedies := l.Remedies()
-	for i := range remedies {
-		x.Safeguards = append(x.Safeguards, safeguardOf(l, remedies, i))
-	}
+	intro, remedies := ownTimes(t, l), l.Remedies()
 	if remedies == nil {
-		return x
+		return document.Paragraphs(document.Usual, append([]string{intro}, remaining(l)...)...)
 	}
-	x.Command = call(t, result.Suite, []string{l.Mended})
 	where := "on real servers"
 	if t.World == scenario.Simulation {
 		where = "in the simulation"
-		x.Command += " --on " + scenario.Simulation
 	}
-	x.Intro = append(x.Intro, "Runs "+where+" proved that each change closes its rows. Weigh its price first.", priceTogether(t, l))
-	return x
+	all := document.Paragraphs(document.Usual, intro+" Runs "+where+" proved that each change closes its rows. Weigh its price first. "+priceTogether(t, l), stepsNote)
+	for i := range remedies {
+		all = append(all, safeguard(l, remedies, i))
+	}
+	all = append(all, document.Paragraphs(document.Usual, remaining(l)...)...)
+	return append(all, document.Code{Label: "all changes together", Text: t.Call(result.Suite, l.Mended)})
 }
 
 // priceTogether compares the outage of a column with and without all its remedies.
 func priceTogether(t *result.Table, l *result.Lock) string {
 	dies := t.Row(result.Dies)
-	if dies == nil || l.MendedOutage == nil || !isMeasured(t, dies.Of(l)) || !isMeasured(t, l.MendedOutage) {
+	if dies == nil || l.MendedOutage == nil || !dies.Of(l).Hammer.IsMeasured() || !l.MendedOutage.Hammer.IsMeasured() {
 		return "No run has measured the outage with all changes together."
 	}
-	before, after := outageWords(t, dies.Of(l)), outageWords(t, l.MendedOutage)
+	before, after := dies.Of(l).Hammer.OutageWords(), l.MendedOutage.Hammer.OutageWords()
 	if before == after {
 		return fmt.Sprintf("If %s, all changes together keep what you have now: %s.", dies.Title, before)
 	}
-	return fmt.Sprintf("If %s, you now have %s. With all changes together, that becomes %s.", dies.Title, before, after)
+	return fmt.Sprintf("If %s, you now have %s. With all changes together, you have %s.", dies.Title, before, after)
 }
 
 // ownTimes answers for the user's own TTL.
-func ownTimes(t *result.Table, l *result.Lock) []string {
+func ownTimes(t *result.Table, l *result.Lock) string {
 	other := len(where(l.Cells, (*result.Cell).FailedAtOtherTimes))
 	own := len(where(l.Cells, (*result.Cell).Failed)) - other
 	text := fmt.Sprintf("With a TTL of %s, the lock failed in %d of %d rows.", t.Settings.TTL, own, len(l.Cells))
@@ -94,16 +83,16 @@ func ownTimes(t *result.Table, l *result.Lock) []string {
 	if t.Settings.TTL == result.Defaults().TTL {
 		text += " If that is not your TTL, repeat the command with --ttl."
 	}
-	return []string{text}
+	return text
 }
 
-func safeguardOf(l *result.Lock, remedies []remedy.Remedy, i int) safeguard {
+// safeguard has the steps of one remedy, with the rows that it closes.
+func safeguard(l *result.Lock, remedies []remedy.Remedy, i int) document.Details {
 	letter := func(r remedy.Remedy) string {
 		return string(rune('A' + slices.IndexFunc(remedies, func(other remedy.Remedy) bool { return other.Rank == r.Rank })))
 	}
 	r := remedies[i]
-	s := safeguard{Letter: letter(r), Title: r.Title, Price: r.Price, Untested: r.Untested, Steps: each(r.Steps, func(s remedy.Step) string { return s.Words })}
-	s.Replaces = plural.List(each(where(remedies[:i], func(weaker remedy.Remedy) bool { return weaker.Name == r.Name }), letter), "and")
+	var facts []string
 	for _, c := range where(l.Cells, (*result.Cell).Mended) {
 		partners := where(c.Remedy.Safeguards, func(other remedy.Remedy) bool { return other.Rank != r.Rank })
 		if len(partners) == len(c.Remedy.Safeguards) {
@@ -116,10 +105,19 @@ func safeguardOf(l *result.Lock, remedies []remedy.Remedy, i int) safeguard {
 		if c.Remedy.HoldsIf != "" {
 			words += ", if " + c.Remedy.HoldsIf
 		}
-		s.Closes = append(s.Closes, words)
-		s.Proofs = append(s.Proofs, c.Remedy.Page)
+		facts = append(facts, "Closes: "+words)
 	}
-	return s
+	if weaker := where(remedies[:i], func(other remedy.Remedy) bool { return other.Name == r.Name }); weaker != nil {
+		facts = append(facts, "Replaces: "+plural.List(each(weaker, letter), "and"))
+	}
+	content := blocks{
+		document.List{Items: document.Items(append(facts, "Price: "+r.Price)...), HasCode: true, Style: document.Aside},
+		document.List{Items: document.Items(each(r.Steps, func(s remedy.Step) string { return s.Words })...), IsNumbered: true, HasCode: true},
+	}
+	for _, words := range r.Untested {
+		content = append(content, document.Paragraph{Text: "Not tested: " + words, HasCode: true})
+	}
+	return document.Details{Summary: letter(r) + ". " + r.Title, Blocks: content}
 }
 
 // remaining names the failures that no remedy closes.

@@ -1,9 +1,12 @@
 package result
 
 import (
+	"path"
 	"slices"
 	"strings"
 
+	"lockchaos/checker"
+	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/stats"
@@ -26,6 +29,38 @@ const (
 // failures lists the answers of a failed lock, the worst first.
 var failures = []Answer{TwoHolders, LateWrite, Broken}
 
+// Event is an incident or a finding of a verdict.
+type Event struct{ Cause, Story string }
+
+// AnswerOf returns the worst event that the machine cannot have caused.
+func AnswerOf(v *checker.Verdict) (answer Answer, event Event) {
+	answer = OneHolder
+	take := func(a Answer, isExcused bool, cause, story string) {
+		if !isExcused && a.Worse(answer) {
+			answer, event = a, Event{cause, story}
+		}
+	}
+	for _, x := range v.Incidents {
+		switch {
+		case !x.TwoHolders():
+			take(Broken, x.Excused, x.Cause, x.Words)
+		case x.Cause == checker.CauseLateRequest:
+			take(LateWrite, x.Excused, x.Cause, x.Words)
+		default:
+			take(TwoHolders, x.Excused, x.Cause, x.Words)
+		}
+	}
+	for _, f := range v.Findings {
+		if checker.Safety(f.ID) && !slices.Contains(shownElsewhere, f.ID) {
+			take(Broken, f.Excused, f.ID, f.Words)
+		}
+	}
+	return answer, event
+}
+
+// shownElsewhere has the findings that count only as an incident, or as Cell.TokensFell.
+var shownElsewhere = []string{checker.DoubleGrant, checker.StaleHolder, checker.StaleWrite, checker.TokenRegression}
+
 // Failed reports whether the answer is a violation.
 func (a Answer) Failed() bool { return slices.Contains(failures, a) }
 
@@ -44,18 +79,20 @@ type Cell struct {
 	HoldsIf string `json:"holds_if,omitempty"`
 	// Assumed has the settings that decide the cell, and that the user has not given.
 	Assumed []string `json:"assumed,omitempty"`
-	// Story says how the lock failed. Page is the timeline of that run, relative to the batch.
-	Story string `json:"story,omitempty"`
-	Page  string `json:"page,omitempty"`
+	// Cause and Story say how the lock failed, in the words of the checker. Page is the timeline of that run,
+	// relative to the batch.
+	Cause    string          `json:"cause,omitempty"`
+	Story    string          `json:"story,omitempty"`
+	Page     string          `json:"page,omitempty"`
+	Evidence *hammer.Exhibit `json:"evidence,omitempty"`
 	// Known is the known bug of the library that explains the failure.
 	Known *results.KnownBug `json:"known_bug,omitempty"`
 	// Data has an entry for each guard whose run proves something. The guards run only where the lock alone failed.
 	Data map[string]Data `json:"data,omitempty"`
 	// TokensFell is set if a later holder got a token that was not higher.
-	TokensFell bool     `json:"tokens_fell,omitempty"`
-	Traffic    *Traffic `json:"traffic,omitempty"`
-	// Busy is set if Traffic is absent because the machine disturbed each try.
-	Busy bool `json:"too_busy,omitempty"`
+	TokensFell bool `json:"tokens_fell,omitempty"`
+	// Hammer is the same cell in the table of hammer, which has the outage. It is nil if hammer has not tried the row.
+	Hammer *hammer.Cell `json:"hammer,omitempty"`
 	// Rate is how often the lock failed with the fault at random moments, in the simulation.
 	// Simulated is the answer of the search in the simulation.
 	Rate      *stats.Rate `json:"simulated_rate,omitempty"`
@@ -66,9 +103,12 @@ type Cell struct {
 	Discarded string `json:"discarded_failure,omitempty"`
 	// Remedy is set if the lock has failed, and chaos has looked for safeguards.
 	Remedy *Remedy `json:"remedy,omitempty"`
+	releasedCell
 
-	Row    *Row  `json:"-"`
-	Column *Lock `json:"-"`
+	// Kind is the value of --faults with which hammer tries this cell, or "".
+	Kind   string `json:"-"`
+	Row    *Row   `json:"-"`
+	Column *Lock  `json:"-"`
 }
 
 // NotRun is the entry of Cell.Doubts for a run that never began.
@@ -166,6 +206,12 @@ func (c *Cell) Doubt() string {
 		return c.Doubts[i]
 	}
 	return ""
+}
+
+// Run returns the folder of the run with a page, or "".
+func Run(page string) string {
+	dir, _ := path.Split(page)
+	return strings.TrimSuffix(dir, "/")
 }
 
 // Failed reports whether the lock failed in any run.

@@ -36,6 +36,12 @@ type Data struct {
 	RefusedHolder bool `json:"refused_holder,omitempty"`
 }
 
+// Has reports whether the cell has a run with a guard.
+func (c *Cell) Has(g Guard) bool {
+	_, ran := c.Data[g.Name]
+	return ran
+}
+
 // DataState is the verdict of a guard on a lock.
 type DataState int
 

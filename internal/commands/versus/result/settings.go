@@ -1,15 +1,18 @@
 package result
 
 import (
+	"encoding/csv"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/scenario"
-	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/nearest"
+	"lockchaos/internal/text/program"
 	"lockchaos/workloads"
 )
 
@@ -64,6 +67,24 @@ func (s Settings) Check() error {
 	return column.Settings{Persistence: s.Persistence, DownAfter: s.DownAfter}.Check()
 }
 
+// Call returns a command with some columns, and with the times of the table.
+func (t *Table) Call(command string, columns ...string) string {
+	var locks strings.Builder
+	_ = csv.NewWriter(&locks).WriteAll([][]string{columns}) // as the flag reads them; a Builder takes everything
+	s := t.Settings
+	text := fmt.Sprintf("%s %s --locks %s --ttl %s", program.Name(), command, program.Quote(strings.TrimSpace(locks.String())), s.TTL)
+	if s.Persistence != "" {
+		text += " --persistence " + s.Persistence
+	}
+	if s.GivenDownAfter != 0 || s.DownAfter != Defaults().DownAfter {
+		text += " --down-after " + s.DownAfter.String()
+	}
+	if t.World == scenario.Simulation {
+		text += " --on " + scenario.Simulation
+	}
+	return text
+}
+
 // OfColumns returns the part that the columns take.
 func (s Settings) OfColumns() column.Settings {
 	return column.Settings{TTL: s.TTL, IsOurTTL: !s.IsTTLGiven, Persistence: s.Persistence, DownAfter: s.GivenDownAfter, OurDownAfter: s.DownAfter}
@@ -82,17 +103,11 @@ func (s Settings) Retry() time.Duration {
 	return min(s.TTL/50, 100*time.Millisecond).Round(time.Millisecond)
 }
 
-// LeastOutage is the shortest outage that the table shows.
-func (s Settings) LeastOutage() time.Duration { return tolerance.LeastOutage(s.TTL) }
-
 // Cycle is about the time in which every host gets the lock once.
 func (s Settings) Cycle() time.Duration { return time.Duration(s.Hosts) * (s.Work + s.Retry()) }
 
 // Rounds is the number of rounds that keep the hosts busy for about two seconds.
 func (s Settings) Rounds() int { return max(2, int(2*time.Second/s.Cycle())) }
-
-// LeadIn is the round of w1 in which the fault comes under traffic.
-func (s Settings) LeadIn() int { return 1 + int(600*time.Millisecond/(s.Work+s.Retry()*3/2)) }
 
 // Margin is how far a moment lies from a command. Real servers can repeat that.
 func (s Settings) Margin() time.Duration { return min(100*time.Millisecond, s.TTL/15) }

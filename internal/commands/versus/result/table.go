@@ -3,13 +3,13 @@
 package result
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"iter"
 	"slices"
 	"time"
 
+	"lockchaos/checker/oracle"
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/results"
@@ -21,12 +21,6 @@ const Suite = "versus"
 // Method rises with each release whose search finds failures that the last one missed. Up to 210ee345 it was 0, and
 // in 35e96a05 it was 1. Up to 622013f7 it was 2.
 const Method = 3
-
-// MissedFailures reports whether the release that made the table is known to have said "no" wrongly.
-func (t *Table) MissedFailures() bool { return t.Method < 2 }
-
-// CountsGaps reports whether the table is from a release whose outage was the longest gap between two grants.
-func (t *Table) CountsGaps() bool { return t.Method < 3 }
 
 // Table has a cell for each row and each lock.
 type Table struct {
@@ -41,10 +35,14 @@ type Table struct {
 	Rows     []*Row          `json:"rows"`
 	// WhySimulated is set if the simulation has replaced real servers.
 	WhySimulated string `json:"why_simulated,omitempty"`
+	// WhyNoOutages is set if hammer has refused the settings.
+	WhyNoOutages string `json:"why_no_outages,omitempty"`
 	// Unfinished says why the simulation ended early.
 	Unfinished string `json:"unfinished,omitempty"`
 	// Trimmed is set if only the runs that show a failure are saved.
 	Trimmed bool `json:"trimmed,omitempty"`
+	// HasPicture is set if the folder has the page of Porcupine.
+	HasPicture bool `json:"has_picture,omitempty"`
 	// Method is that of the program that made the table.
 	Method int `json:"method,omitempty"`
 	// Edition is that of the steps in the remedies, see remedy.Edition.
@@ -55,29 +53,20 @@ type Table struct {
 type Row struct {
 	ID string `json:"id"`
 	// Title is the name of the row wherever a user reads it. How describes its fault.
-	Title string `json:"title"`
-	How   string `json:"how"`
-	// Timed is set if the row also runs under steady traffic, which measures the outage.
-	Timed bool    `json:"measures_outage,omitempty"`
+	Title string  `json:"title"`
+	How   string  `json:"how"`
 	Cells []*Cell `json:"cells"`
-
-	// Single is set if the row has one fault of the servers or their network.
-	Single bool `json:"-"`
-	// Hammer is the value of --faults with which a hammer counts the failures of this row, or "".
-	Hammer string `json:"-"`
-	// HammerBehindAddress is the same for servers behind one address.
-	HammerBehindAddress string `json:"-"`
+	releasedRow
 }
 
 // The IDs of the rows that the answer treats specially.
 const (
-	NoFault       = "no-fault"
-	Dies          = "dies"
-	Hangs         = "hangs"
-	Flushed       = "flushed"
-	Paused        = "paused"
-	Evicts        = "evicts"
-	MinorityClock = "minority-clock"
+	NoFault = "no-fault"
+	Dies    = "dies"
+	Hangs   = "hangs"
+	Flushed = "flushed"
+	Paused  = "paused"
+	Evicts  = "evicts"
 )
 
 // Link connects the cells with their rows and locks, and gives the values of earlier releases today's form.
@@ -136,20 +125,33 @@ type Lock struct {
 	// Typed is the column as a value of --locks. Mended is the same with all its remedies, or "".
 	Typed  string `json:"typed,omitempty"`
 	Mended string `json:"with_remedies,omitempty"`
-	// MendedOutage is the row Dies for the column Mended, with only its outage. It may be nil.
+	// MendedOutage is the row Dies for the column Mended, with only the try of hammer. It may be nil.
 	MendedOutage *Cell `json:"outage_with_remedies,omitempty"`
 	// Caveats has notes on the library for the reader, such as its scaled timeouts. They come from checker.Verdict.
 	Caveats []string `json:"caveats,omitempty"`
 
-	Cost     Cost      `json:"cost"`
-	Fewest   *Fewest   `json:"fewest_deviations,omitempty"`
-	Smallest *Smallest `json:"smallest_sets,omitempty"`
+	Cost Cost `json:"cost"`
+	releasedLock
 
 	Cells []*Cell `json:"-"`
 }
 
 // Has reports whether one of the cells fits.
 func (l *Lock) Has(fits func(*Cell) bool) bool { return slices.ContainsFunc(l.Cells, fits) }
+
+// Confirmed returns a cell in which Porcupine confirms two holders, or nil. Two valid leases come first.
+func (l *Lock) Confirmed() (best *Cell) {
+	for _, c := range l.Cells {
+		switch {
+		case c.Evidence == nil || c.Evidence.Clash == nil:
+		case c.Evidence.Clash.Property == oracle.PropertyMutex:
+			return c
+		case best == nil:
+			best = c
+		}
+	}
+	return best
+}
 
 // Remedies returns the safeguards that runs have proved for the cells, the cheapest first.
 func (l *Lock) Remedies() (all []remedy.Remedy) {
@@ -160,9 +162,6 @@ func (l *Lock) Remedies() (all []remedy.Remedy) {
 	}
 	return remedy.Distinct(all)
 }
-
-// Size is the number of machines. Early releases counted only servers.
-func (l *Lock) Size() int { return cmp.Or(l.Machines, l.Servers) }
 
 // IsUsers reports whether the user gave the column other settings than hardened.
 func (l *Lock) IsUsers() bool {
@@ -176,28 +175,3 @@ func (l *Lock) IsRedlock() bool {
 
 // Elects reports whether the servers are another service that elects a leader. Only Redis has a persistence.
 func (l *Lock) Elects() bool { return l.Machines > 1 && l.Setup.Persistence == "" && !l.HasStandby() }
-
-// FewestDepth is the most deviations that the search for two holders combines.
-const FewestDepth = 2
-
-// Fewest is the shortest way to two holders, found by trying every schedule in the simulation.
-type Fewest struct {
-	// Deviations is 0 if no schedule of up to FewestDepth deviations has two holders.
-	Deviations int      `json:"deviations"`
-	Steps      []string `json:"steps,omitempty"`
-}
-
-// LargestSet is the most faults that the search combines.
-const LargestSet = 3
-
-// Smallest has all smallest sets of several faults that break a lock.
-type Smallest struct {
-	// Sets has the faults of each set in words. It is empty if no set of up to Searched faults breaks the lock.
-	Sets [][]string `json:"sets"`
-	// Searched is the size of the largest sets that were tried.
-	Searched int `json:"searched"`
-	// Unclear has the sets for which no run has an answer. Each of them may break the lock.
-	Unclear [][]string `json:"unclear_sets,omitempty"`
-	// Conflicting has the sets whose faults cannot act at once, such as two crashes of one server.
-	Conflicting [][]string `json:"conflicting_sets,omitempty"`
-}

@@ -15,7 +15,6 @@ type cell struct {
 	decisive *search.Attempt // the attempt that broke the lock, or else the first
 	witness  *cell           // a weak guard runs in that cell first, and here only if it held there; may be nil
 	proof    *cell           // see search.Cell.Proof
-	together *cell           // see search.Cell.Together
 }
 
 func newCell(planned *search.Cell, guards []result.Guard) *cell {
@@ -27,14 +26,8 @@ func newCell(planned *search.Cell, guards []result.Guard) *cell {
 			}
 		}
 	}
-	if c.UnderTraffic != nil {
-		c.runs = append(c.runs, &run{scenario: c.UnderTraffic, guard: guards[0]})
-	}
 	if c.Proof != nil {
 		c.proof = newCell(c.Proof, guards[:1])
-	}
-	if c.Together != nil {
-		c.together = newCell(c.Together, guards[:1])
 	}
 	return c
 }
@@ -42,14 +35,8 @@ func newCell(planned *search.Cell, guards []result.Guard) *cell {
 // fill derives the cell from the tries of its runs. Only the runs with the lock alone answer for the lock.
 func (c *cell) fill() {
 	c.Answer, c.Doubts = result.OneHolder, nil
-	c.Story, c.Page, c.Discarded = "", "", ""
-	c.Data, c.Traffic = map[string]result.Data{}, nil
-	c.TokensFell, c.Busy = false, false
-	if c.Attempts == nil { // it only measures an outage
-		c.Answer = result.Unclear
-		c.take(c.runs[0])
-		return
-	}
+	c.Cause, c.Story, c.Page, c.Discarded = "", "", "", ""
+	c.Data, c.TokensFell, c.Evidence = map[string]result.Data{}, false, nil
 	c.decisive, c.Search.Real, c.Known = c.Attempts[0], 0, nil
 	for _, r := range c.runs {
 		if r.isAlone() {
@@ -80,7 +67,7 @@ func (c *cell) fill() {
 // takeAnswers adds the failures of a run to the cell, unless the machine caused them. A failure counts even if
 // its try is otherwise inconclusive.
 func (c *cell) takeAnswers(r *run) {
-	if x := r.best(); r.attempt != nil && x != nil && (x.doubt == "" || x.Answer.Failed() && !x.busy) {
+	if x := r.best(); x != nil && (x.doubt == "" || x.Answer.Failed() && !x.busy) {
 		c.Search.Real++
 	}
 	for _, x := range r.tries {
@@ -90,15 +77,15 @@ func (c *cell) takeAnswers(r *run) {
 		case x.busy:
 		case c.yieldsTo(x) || x.Answer == result.NeverGranted:
 			c.Answer, c.Story, c.Page = x.Answer, x.Story, x.page()
-			c.Known = x.known
-			c.decisive = cmp.Or(r.attempt, c.decisive)
+			c.Cause, c.Evidence, c.Known = x.Cause, x.evidence, x.known
+			c.decisive = r.attempt
 		}
 	}
 }
 
 // yieldsTo reports whether a try has a failure that lies nearer to the user's own case, or is as near and worse.
 func (c *cell) yieldsTo(x *try) bool {
-	if !c.Answer.Failed() || x.of == nil {
+	if !c.Answer.Failed() {
 		return x.Answer.Worse(c.Answer)
 	}
 	further := x.of.Condition.Distance() - c.decisive.Condition.Distance()
@@ -108,20 +95,14 @@ func (c *cell) yieldsTo(x *try) bool {
 // take takes the result of a run, or its doubt. It reports whether the run has a result.
 func (c *cell) take(r *run) bool {
 	x := r.best()
-	switch {
-	case x == nil:
+	if x == nil {
 		c.Doubts = append(c.Doubts, result.NotRun)
-		return false
-	case x.busy && r.attempt == nil:
-		c.Busy = true
 		return false
 	}
 	c.Page = cmp.Or(c.Page, x.page())
 	switch {
 	case x.doubt != "":
 		c.Doubts = append(c.Doubts, x.doubt)
-	case r.attempt == nil:
-		c.Traffic = x.traffic
 	case x.Answer != result.NeverGranted:
 		c.Data[r.guard.Name] = result.Data{Damage: x.Damage, Page: x.page(), Idle: x.close && !r.isAlone(), RefusedHolder: x.RefusedHolder}
 	}
@@ -148,7 +129,7 @@ func (c *cell) refutes(guard string) bool {
 }
 
 // isSpare reports whether a run belongs to a further way. It runs once, and counts only if it has an answer.
-func (c *cell) isSpare(r *run) bool { return r.attempt != nil && r.attempt != c.decisive }
+func (c *cell) isSpare(r *run) bool { return r.attempt != c.decisive }
 
 // fillRemedy gives a failed cell its remedy, with the answer of the proof.
 func (c *cell) fillRemedy() {
@@ -167,15 +148,4 @@ func (c *cell) fillRemedy() {
 		r.Answer, r.Page = c.proof.Answer, c.proof.Page
 	}
 	c.Remedy = &r
-}
-
-// fillMendedOutage gives the column the outage with all remedies, unless the run had one whose proof has failed.
-func (c *cell) fillMendedOutage() {
-	if c.together == nil {
-		return
-	}
-	c.Column.MendedOutage = nil
-	if c.together.Column.Typed == c.Column.Mended {
-		c.Column.MendedOutage = c.together.Cell.Cell
-	}
 }

@@ -2,6 +2,7 @@ package rounds
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -90,17 +91,14 @@ func searchAndRun(t *testing.T, table *trial) *trial {
 	return table
 }
 
-// shown returns the entry of the first cell in one of the main tables.
-func (x *trial) shown(grid int) answer.Entry {
-	x.Conclude()
-	if x.Tables[grid].Lines == nil {
-		return answer.Entry{}
+// shown returns the answer of the first cell, with the needs of its failure.
+func (x *trial) shown() string {
+	c := x.Rows[0].Cells[0]
+	if c.Search.Only != nil {
+		return fmt.Sprintf("%s (%s)", c.Answer, c.Search.Only.Short)
 	}
-	return x.Tables[grid].Lines[0].Entries[0]
+	return string(c.Answer)
 }
-
-// The indexes of the tables.
-const holders, outages = 0, 1
 
 func (x *trial) gaps() []answer.Gap { return answer.Gaps(x.Table) }
 

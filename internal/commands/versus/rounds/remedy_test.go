@@ -1,7 +1,6 @@
 package rounds
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -20,16 +19,6 @@ func TestOutageIsNoRemedy(t *testing.T) {
 		if !c.Mended() || !slices.Contains(c.Remedy.Settings, "wait=2") || slices.Contains(c.Remedy.Settings, "min-replicas-to-write=2") {
 			t.Errorf("%s: %v: %s, %q", c.Row.ID, c.Remedy.Settings, c.Remedy.Answer, c.proof.Doubts)
 		}
-	}
-}
-
-// WAIT for all replicas turns a failover into an outage that lasts.
-func TestPriceOfAllChangesTogether(t *testing.T) {
-	testtier.In(t, testtier.Long)
-	vtime.Tune()
-	text := strings.Join(strings.Fields(terminal(t, mended(t, "dies dies-unreplicated", "sentinel:down-after-milliseconds=5000"))), " ")
-	if !regexp.MustCompile(`you now have an outage of [\d.]+ s. With all changes together, that becomes an outage until the server is back`).MatchString(text) {
-		t.Error(text)
 	}
 }
 
@@ -72,7 +61,7 @@ func TestAllStepsTogether(t *testing.T) {
 	}
 }
 
-func TestHardenedSaysWhatClosesItsYes(t *testing.T) {
+func TestHardenedSaysWhatClosesItsFailures(t *testing.T) {
 	testtier.In(t, testtier.Long)
 	table := mended(t, "planned-failover", "sentinel", "sentinel:hardened")
 	if plain, hardened := table.Locks[0], table.Locks[1]; plain.Mended != "" || hardened.Mended != "sentinel:hardened:pause_writes=true" {

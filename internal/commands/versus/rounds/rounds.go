@@ -44,11 +44,11 @@ func (t *Rounds) shareWeakGuard() {
 	}
 }
 
-// cellsToRun returns the cells, and after each failed one the proof of its remedy. It includes the runs with all remedies.
+// cellsToRun returns the cells, and after each failed one the proof of its remedy.
 func (t *Rounds) cellsToRun() iter.Seq[*cell] {
 	return func(yield func(*cell) bool) {
 		for _, c := range t.cells {
-			if !yield(c) || c.proof != nil && c.Failed() && !yield(c.proof) || c.together != nil && !yield(c.together) {
+			if !yield(c) || c.proof != nil && c.Failed() && !yield(c.proof) {
 				return
 			}
 		}
@@ -58,7 +58,7 @@ func (t *Rounds) cellsToRun() iter.Seq[*cell] {
 // run is one scenario of a cell with one guard.
 type run struct {
 	scenario *scenario.Scenario
-	attempt  *search.Attempt // nil under traffic
+	attempt  *search.Attempt
 	guard    result.Guard
 	asked    int // the number of tries that were asked for
 	tries    []*try
@@ -131,9 +131,6 @@ func (t *Rounds) Read(done []*results.Assessment) {
 			l.Mended = l.TextWith(remedy.Settings(proved)...)
 		}
 	}
-	for _, c := range t.cells {
-		c.fillMendedOutage()
-	}
 }
 
 // Next returns the runs that the cells need after the tries so far. They come by rows, so that the heavy runs of one
@@ -171,19 +168,13 @@ func (t *Rounds) Next(done []*results.Assessment) (keys []results.Key, repeats b
 func (t *Rounds) Takes(k results.Key) time.Duration {
 	const start = time.Second
 	for c := range t.cellsToRun() {
-		s := c.Settings
 		i := slices.IndexFunc(c.Attempts, func(a *search.Attempt) bool {
 			return a.ScenarioOf(k.Guard) != nil && a.ScenarioOf(k.Guard).Name == k.Scenario
 		})
-		if i >= 0 {
-			s = c.Attempts[i].Settings
+		if i < 0 {
+			continue
 		}
-		switch {
-		case c.UnderTraffic != nil && k.Scenario == c.UnderTraffic.Name && c.Lasting:
-			return start + s.Lasts() + s.TTL/4 + 3*s.Cycle()
-		case c.UnderTraffic != nil && k.Scenario == c.UnderTraffic.Name:
-			return start + c.Column.Setup.RestartDelay + time.Duration(s.Rounds())*s.Cycle()
-		case i < 0:
+		switch s := c.Attempts[i].Settings; {
 		case c.Attempts[i].Scenario.Lock.Watchdog:
 			return start + s.Lasts() + s.TTL
 		case k.Guard != workload.None && !c.Attempts[i].KeptAway:
@@ -199,7 +190,7 @@ func (t *Rounds) Takes(k results.Key) time.Duration {
 func (t *Rounds) Unasked() (sum time.Duration) {
 	for _, c := range t.cells {
 		for _, r := range c.runs {
-			isLater := r.attempt != nil && r != c.runs[0] && (!r.guard.Weak || c.witness == nil)
+			isLater := r != c.runs[0] && (!r.guard.Weak || c.witness == nil)
 			mayFail := c.Simulated.Failed() || c.Attempts[0].KeptAway
 			if isLater && mayFail == !r.isAlone() && (r.attempt == c.Attempts[0] || !mayFail) {
 				sum += t.Takes(r.key())

@@ -1,6 +1,7 @@
 package rounds
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -8,7 +9,6 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/commands/versus/result"
-	"lockchaos/internal/commands/versus/search"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -57,36 +57,19 @@ func addStalls(h *history.History, node string, every, length time.Duration) {
 	}
 }
 
-func TestDisturbedOutageIsRepeated(t *testing.T) {
+// A stall can hide a failure at the end of a lease.
+func TestAStalledTryIsRepeated(t *testing.T) {
 	table, runs := stalled(t, "dies", "sentinel", 1)
-	c := table.cells[0]
-	if c.Traffic == nil || !strings.Contains(c.Traffic.Page, "t1.2") || !strings.Contains(c.Page, "t1") {
-		t.Errorf("the outage is not that of the second try: %+v", c.Traffic)
-	}
-	for _, a := range runs {
-		saved, err := results.Judge(a.Dir)
-		if err != nil || saved.Replaced != (a.Try == 0) {
-			t.Errorf("%s: %v; replaced: %v", a.Key, err, saved.Replaced)
-		}
+	if len(runs) != 2 || !runs[0].Replaced || table.shown() != "one-holder" || table.gaps() != nil {
+		t.Errorf("%d runs:\n%s", len(runs), terminal(t, table))
 	}
 }
 
-func TestDisturbedOutageIsNeverShown(t *testing.T) {
-	table, runs := stalled(t, "dies", "sentinel", maxBusyTries)
-	text := terminal(t, table)
-	if table.cells[0].Traffic != nil || strings.Contains(text, "3.0 s") || !strings.Contains(text, "too busy") {
-		t.Errorf("a disturbed figure is shown:\n%s", text)
-	}
-	if table.gaps() != nil || len(runs) != maxCloseTries+maxBusyTries {
-		t.Errorf("%d runs; a busy machine makes the call fail: %q", len(runs), table.gaps())
-	}
-}
-
-// Load cannot hide an outage, and cannot make a server give a lock twice.
+// Load cannot make a server give a lock twice.
 func TestLoadSpoilsNoOtherResult(t *testing.T) {
 	table, runs := stalled(t, "clock-jump", "single", maxBusyTries)
 	c := table.cells[0]
-	if c.Answer != result.TwoHolders || c.Outage(table.Settings).State != result.NoOutage || len(results.NotReplaced(runs)) != len(runs) {
+	if c.Answer != result.TwoHolders || len(results.NotReplaced(runs)) != len(runs) {
 		t.Errorf("%d runs:\n%s", len(runs), terminal(t, table))
 	}
 }
@@ -104,14 +87,14 @@ func TestOnlyCalmRunsOfTheLockAloneAnswer(t *testing.T) {
 		try   try
 		want  result.Answer
 	}{
-		"a run with a guard":   {1, try{Findings: found(result.Broken)}, result.OneHolder},
-		"a disturbed try":      {0, try{Findings: found(result.TwoHolders), doubt: tooBusy, busy: true}, result.OneHolder},
-		"an inconclusive try":  {0, try{Findings: found(result.TwoHolders), doubt: "a fault was not proved"}, result.TwoHolders},
-		"an earlier close try": {0, try{Findings: found(result.LateWrite)}, result.LateWrite},
+		"a run with a guard":   {1, try{Answer: result.Broken}, result.OneHolder},
+		"a disturbed try":      {0, try{Answer: result.TwoHolders, doubt: tooBusy, busy: true}, result.OneHolder},
+		"an inconclusive try":  {0, try{Answer: result.TwoHolders, doubt: "a fault was not proved"}, result.TwoHolders},
+		"an earlier close try": {0, try{Answer: result.LateWrite}, result.LateWrite},
 	} {
 		cell := planned(t, result.Defaults(), scenario.Local, "dies-unreplicated", "sentinel").cells[0]
-		c.try.Assessment = &results.Assessment{}
-		cell.runs[0].tries = []*try{{Assessment: c.try.Assessment, Findings: found(result.OneHolder)}}
+		c.try.Assessment, c.try.of = &results.Assessment{}, cell.Attempts[0]
+		cell.runs[0].tries = []*try{{Assessment: c.try.Assessment, of: cell.Attempts[0], Answer: result.OneHolder}}
 		cell.runs[c.guard].tries = slices.Insert(cell.runs[c.guard].tries, 0, &c.try)
 		cell.fill()
 		if cell.Answer != c.want || (cell.Discarded != "") != c.try.busy {
@@ -182,8 +165,6 @@ func TestMoment(t *testing.T) {
 	}
 }
 
-func found(a result.Answer) search.Findings { return search.Findings{Answer: a} }
-
 func TestNoClaimWithoutProof(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	for name, spoil := range map[string]func(*cell){
@@ -199,29 +180,8 @@ func TestNoClaimWithoutProof(t *testing.T) {
 		c.fill()
 		needless := table.Protection(c.Column, table.Guards[1]).State == result.NotNeeded
 		right := table.Protection(c.Column, table.Guards[0]).IsRight()
-		if word, isProved := table.shown(holders).Text, name == ""; isProved != (word == "no") || isProved != needless || isProved != right {
+		if word, isProved := terminal(t, table), name == ""; isProved != regexp.MustCompile(c.Row.Title+` +one holder`).MatchString(word) || isProved != needless || isProved != right {
 			t.Errorf("%s: %s; the fence is needless: %t; the data is right: %t", name, word, needless, right)
-		}
-	}
-}
-
-// The processes of PostgreSQL wait for each other, also on an idle machine.
-func TestPostgresDoesNotDisturbItself(t *testing.T) {
-	run := simulate(t, result.Defaults(), "dies", "single").cells[0].runs
-	a := run[len(run)-1].tries[0].Assessment
-	for _, c := range []struct {
-		lock, waiter string
-		busy         bool
-	}{{"postgres", "n1", false}, {"postgres", "", true}, {"single", "n1", true}} {
-		h, err := history.Open(results.HistoryPath(a.Dir))
-		if err != nil {
-			t.Fatal(err)
-		}
-		addStalls(h, c.waiter, 200*time.Millisecond, 80*time.Millisecond)
-		x := &try{Assessment: a}
-		planned(t, result.Defaults(), scenario.Local, "dies", c.lock).cells[0].judgeTraffic(x, h)
-		if x.busy != c.busy {
-			t.Errorf("%+v: %s", c, x.doubt)
 		}
 	}
 }
@@ -231,7 +191,7 @@ func TestFurtherWayDecides(t *testing.T) {
 	table := planned(t, result.Defaults(), scenario.Local, "restarts", "nodes=5 ./host")
 	c := table.cells[0]
 	for _, r := range c.runs {
-		x := &try{Assessment: &results.Assessment{Key: r.key()}, of: r.attempt, Findings: found(result.OneHolder)}
+		x := &try{Assessment: &results.Assessment{Key: r.key()}, of: r.attempt, Answer: result.OneHolder}
 		if only := r.attempt.Condition; only.Has(result.Race) && only.Has(result.SlowDisk) {
 			x.Answer = result.TwoHolders
 		} else if only.Has(result.Race) {
@@ -255,21 +215,20 @@ func TestFurtherWayDecides(t *testing.T) {
 // A stale holder shows the bug of etcd's client only if nothing else kept it.
 func TestKnownBug(t *testing.T) {
 	for _, c := range []struct{ row, lock, finding, want string }{
-		{"cut-off", "etcd", checker.StaleHolder, "YES (bug)"},
-		{"cut-off", "etcd", checker.DoubleGrant, "YES"},
-		{"paused", "etcd", checker.StaleHolder, "YES"},
-		{"cut-off", "postgres", checker.StaleHolder, "YES"},
+		{"cut-off", "etcd", checker.StaleHolder, "etcd/late-done"},
+		{"cut-off", "etcd", checker.DoubleGrant, ""},
+		{"paused", "etcd", checker.StaleHolder, ""},
+		{"cut-off", "postgres", checker.StaleHolder, ""},
 	} {
 		table := planned(t, result.Defaults(), scenario.Local, c.row, c.lock)
 		cell := table.cells[0]
 		verdict := &checker.Verdict{Findings: []checker.Finding{{ID: c.finding}}}
-		x := &try{Assessment: &results.Assessment{Verdict: verdict}, of: cell.Attempts[0], Findings: found(result.TwoHolders)}
+		x := &try{Assessment: &results.Assessment{Verdict: verdict}, of: cell.Attempts[0], Answer: result.TwoHolders}
 		x.known = cell.knownBug(x)
 		cell.runs[0].tries = []*try{x}
 		cell.fill()
-		named := strings.Contains(table.shown(holders).Note, "etcd/late-done")
-		if got := table.shown(holders).Text; got != c.want || named != (got == "YES (bug)") {
-			t.Errorf("%v: %q, and the legend is %q", c, got, table.shown(holders).Note)
+		if text := terminal(t, table); strings.Contains(text, "A known bug") != (c.want != "") || !strings.Contains(text, c.want) {
+			t.Errorf("%v:\n%s", c, text)
 		}
 	}
 }

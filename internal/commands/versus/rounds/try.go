@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/commands/versus/search"
 	"lockchaos/internal/engine/libraries/knownbug"
@@ -33,19 +34,24 @@ type try struct {
 	// close is set if the try proves its answer, but a calmer one may find a failure that it missed.
 	close bool
 
-	search.Findings
-	known   *results.KnownBug // see result.Cell
-	tokens  bool              // a grant had a token
-	traffic *result.Traffic
+	Answer result.Answer
+	result.Event
+	// See result.Cell and result.Data.
+	Damage                    int
+	TokensFell, RefusedHolder bool
+	known                     *results.KnownBug
+	evidence                  *hammer.Exhibit
+
+	tokens bool // a grant had a token
 }
 
 func (x *try) page() string { return path.Join(filepath.ToSlash(x.Path()), page.File) }
 
 const tooBusy = "the machine was too busy"
 
-// examine reads a try of one of the runs of a cell. of is nil for a run under traffic.
+// examine reads a try of one of the runs of a cell.
 func (c *cell) examine(of *search.Attempt, a *results.Assessment) *try {
-	x := &try{Assessment: a, of: of, Findings: search.Findings{Answer: result.OneHolder}, doubt: a.Error}
+	x := &try{Assessment: a, of: of, Answer: result.OneHolder, doubt: a.Error}
 	if a.Error != "" {
 		return x
 	}
@@ -55,11 +61,30 @@ func (c *cell) examine(of *search.Attempt, a *results.Assessment) *try {
 		return x
 	}
 	c.judge(x, h)
+	if x.Answer.Failed() && a.Guard == workload.None {
+		x.evidence = hammer.ExhibitOf(h, of.Scenario, a.Verdict)
+	}
 	return x
 }
 
+// read takes from a verdict what the machine cannot have caused.
+func (x *try) read(v *checker.Verdict) {
+	x.Answer, x.Event = result.AnswerOf(v)
+	for _, f := range v.Findings {
+		switch {
+		case f.Excused:
+		case f.ID == checker.TokenRegression:
+			x.TokensFell = true
+		case f.ID == checker.RefusedHolder:
+			x.RefusedHolder = true
+		case checker.Damage(f.ID):
+			x.Damage += max(f.Count, 1)
+		}
+	}
+}
+
 func (c *cell) judge(x *try, h *history.History) {
-	x.Findings = search.Read(x.Verdict, h)
+	x.read(x.Verdict)
 	if c.Column.Caveats == nil {
 		c.Column.Caveats = x.Verdict.Caveats
 	}
@@ -75,25 +100,9 @@ func (c *cell) judge(x *try, h *history.History) {
 		x.doubt = x.Verdict.Reasons[0]
 	case x.Doubted():
 		x.doubt = x.Trust.Doubts[0]
-	case x.of == nil:
-		c.judgeTraffic(x, h)
 	default:
 		c.judgeWorst(x, h)
 	}
-}
-
-func (c *cell) judgeTraffic(x *try, h *history.History) {
-	t := c.trafficOf(h)
-	waits := stallsOf(h)
-	if c.Column.IsPostgres() { // its many processes wait for each other, and other work also delays the harness and the hosts
-		waits = slices.DeleteFunc(waits, func(e history.Event) bool { return e.Node != "" })
-	}
-	if t.disturbed(waits, c.Settings) {
-		x.doubt, x.busy = tooBusy+" to measure the outage", true
-		return
-	}
-	x.traffic = &t.Traffic
-	x.traffic.Page = x.page()
 }
 
 // judgeWorst checks that the run met its moment. At the end of its lease, the holder has only a tenth of the

@@ -11,16 +11,10 @@ import (
 
 const inSync = "the replicas are up to date"
 
-// hammerBehindAddress returns the kind of fault with which the hammer counts a row there, or "".
-func (r *row) hammerBehindAddress() string {
-	moves := map[string]string{
-		result.Dies: "dropped", "dies-unreplicated": "dropped", "planned-failover": "demoted", result.Hangs: "silent", splitRow: "two-primaries",
-		"restarts-empty": "",
-	}
-	if kind, differs := moves[r.id]; differs {
-		return kind
-	}
-	return r.hammer
+// behindAddress has the kinds of hammer for the rows in which such servers get another fault.
+var behindAddress = map[string]string{
+	result.Dies: "dropped", "dies-unreplicated": "dropped", "planned-failover": "demoted", result.Hangs: "silent", splitRow: "two-primaries",
+	"restarts-empty": "",
 }
 
 func failover(how string) faults.Spec { return faults.Spec{Kind: "failover", How: how} }
@@ -29,7 +23,7 @@ func failover(how string) faults.Spec { return faults.Spec{Kind: "failover", How
 func (d *draft) dropConnections() {
 	f := failover("dropped")
 	f.For = locks.Duration(d.lock.Setup.Address.Gap)
-	d.add(f, d.stopping)
+	d.add(f, d.holding)
 }
 
 // strand leaves the connections on the old primary. In a way of the search, the rivals connect anew, and so does the

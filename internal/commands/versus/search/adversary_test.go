@@ -151,11 +151,11 @@ func (a attack) draw(l *lock, seed int64) *draft {
 func (a attack) try(t *testing.T, l *lock, seed int64) (result.Answer, *draft) {
 	t.Helper()
 	d := a.draw(l, seed)
-	run, err := d.simulate(func(f func()) { vtime.Bubble(t, f) }, seed)
+	answer, err := d.simulate(func(f func()) { vtime.Bubble(t, f) }, seed)
 	if err != nil {
 		t.Fatalf("%s, %s, seed %d: %v", l.Name, a, seed, err)
 	}
-	return run.answer, d
+	return answer, d
 }
 
 func adversaryRuns(t *testing.T) int {

@@ -13,7 +13,7 @@ import (
 // clusterRows returns the rows that only a Redis Cluster has.
 func clusterRows() []*row {
 	return []*row{
-		{id: "slot-moves", title: "the lock's slot moves", timed: true, write: slotMoves,
+		{id: "slot-moves", title: "the lock's slot moves", write: slotMoves,
 			how: "A resharding moves the keys of the lock to another master. The slot stays open meanwhile."},
 		{id: "cluster-redlock", title: "Redlock over its masters", hasMoment: true, write: redlockOverMasters,
 			how: "Nothing fails, but redsync takes the three masters of one cluster for independent servers."},

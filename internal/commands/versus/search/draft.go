@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/checker/outage"
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/versus/result"
@@ -19,8 +18,8 @@ import (
 	"lockchaos/workloads/workload"
 )
 
-// draft is a scenario that a row is adding its faults to. The same row gives three scenarios, which
-// differ in the triggers: see worst, underTraffic and atRandom.
+// draft is a scenario that a row is adding its faults to. The same row gives two scenarios, which
+// differ in the triggers: see worst and atRandom.
 type draft struct {
 	scenario.Scenario
 	settings result.Settings
@@ -38,7 +37,6 @@ type draft struct {
 	read      faults.Trigger // w1 has the lock and has read; it waits for the proof
 	writing   faults.Trigger // w1 has checked its lease for the last time, and is about to write
 	holding   faults.Trigger // w1 has the lock, and no rival has asked yet
-	stopping  faults.Trigger // like holding; under traffic, the work of w1 is over, so that it hides no outage
 	rivalRead faults.Trigger // w2 has the lock and has read; only in a way of the search
 	unhurried faults.Trigger // a long proof costs w1 no time of its lease
 
@@ -86,7 +84,7 @@ func (d *draft) retryEach(mean time.Duration) {
 // read and the write of w2, or at the last moment of its work. So no step presumes the result.
 func worst(r *row, column *lock, w *way) *draft {
 	l, condition := w.withTimes(column)
-	d := l.draft(r.id, r.title)
+	d := l.draft(r.id, r.name())
 	d.way, d.condition = w, condition
 	s, race := l.settings, l.workload.Race
 	d.Workload.Kind = l.workload.Name
@@ -98,7 +96,7 @@ func worst(r *row, column *lock, w *way) *draft {
 		d.read, d.rivalRead = faults.On(after("w1", history.Write, race.Writes)), faults.On(after("w2", history.Write, race.Writes))
 	}
 	d.unhurried, d.writing = d.acquiring, faults.On(before("w1", history.Write, 1+race.Writes))
-	d.stopping, d.prelude = d.holding, time.Duration(race.Rounds)*s.Cycle()
+	d.prelude = time.Duration(race.Rounds) * s.Cycle()
 	d.earlier = race.Rounds
 	if l != column { // a longer lease needs no more tries
 		d.retryEach(s.TTL / 30)
@@ -113,7 +111,7 @@ func worst(r *row, column *lock, w *way) *draft {
 		d.pickMoment()
 	}
 	r.write(d)
-	d.About = strings.TrimSuffix(r.title+": "+w.String(), ": ")
+	d.About = strings.TrimSuffix(r.name()+": "+w.String(), ": ")
 	d.Deadline += locks.Duration(d.hold + d.length)
 	d.orderHosts(s, race)
 	return d
@@ -154,48 +152,9 @@ func (d *draft) follow(host string) {
 	d.order(before("w1", history.Acquire, 1), after(host, step, d.earlier), d.Deadline.D())
 }
 
-// underTraffic measures the outage. The hosts do the user's work, because a long hold would hide a
-// failover. w1 begins alone, so that the fault finds the same state in each run.
-func underTraffic(r *row, l *lock) *draft {
-	d := l.draft(r.id+"-traffic", r.title+", under steady traffic")
-	n := l.given.LeadIn()
-	d.acquiring, d.read = faults.On(before("w1", history.Acquire, n)), faults.On(after("w1", history.Read, n))
-	d.holding, d.writing, d.unhurried = d.read, d.read, w2Asks
-	d.stopping = faults.On(before("w1", history.Write, n))
-	d.Workload.Rounds = max(n, l.given.Rounds())
-	r.write(d)
-	d.watchFaults(r)
-	for _, h := range d.HostNames()[1:] {
-		d.order(before(h, history.Acquire, 1), d.read.Point, d.Deadline.D())
-	}
-	return d
-}
-
-// watchFaults lets the faults of a server last as long as in a hammer, so that both commands see the same outage. The
-// only server of a lock needs no such time to show that it is away.
-func (d *draft) watchFaults(r *row) {
-	sys, s := d.lock.System, d.settings
-	isOnlyServer := sys.Nodes == 1 && sys.Replicas == 0 && (r.id == result.Dies || r.id == result.Hangs)
-	if !slices.Contains([]string{result.Dies, result.Hangs, slowRow, splitRow}, r.id) || sys.OneAddress || isOnlyServer {
-		return
-	}
-	times := outage.Times{TTL: s.TTL, Turn: s.Work + s.Retry()*3/2, Timeout: max(locks.DefaultReadTimeout, d.Lock.ReadTimeout).D()}
-	linger, most := times.Watch(r.id == result.Hangs || r.id == splitRow)
-	if sys.Replicas > 0 || sys.Elects {
-		most += s.Lasts()
-	}
-	for i := range d.Faults {
-		f := &d.Faults[i]
-		f.Watch, f.Linger = true, locks.Duration(linger)
-		f.For = locks.Duration(most)
-		f.Most += f.For
-	}
-	d.Deadline += locks.Duration(most)
-}
-
 // atRandom puts the fault at a moment that depends only on the seed and the settings.
 func atRandom(r *row, l *lock, seed int64) *draft {
-	d := l.draft(r.id+"-random", r.title+", at a random moment")
+	d := l.draft(r.id+"-random", r.name()+", at a random moment")
 	draw := rand.New(rand.NewPCG(uint64(seed), 0))
 	within := func(most time.Duration) time.Duration {
 		return time.Duration(1+draw.Int64N(most.Microseconds())) * time.Microsecond
@@ -204,7 +163,7 @@ func atRandom(r *row, l *lock, seed int64) *draft {
 	d.lead = within(500 * time.Millisecond)
 	d.acquiring, d.holding = faults.At(at), faults.At(at+d.lead)
 	d.read, d.writing = d.holding, d.holding
-	d.stopping, d.unhurried = d.holding, d.holding
+	d.unhurried = d.holding
 	r.write(d)
 	if len(d.Faults) == 0 {
 		d.Workload.Rounds = l.given.Rounds()

@@ -40,7 +40,7 @@ func dies(d *draft) {
 // the process.
 func (d *draft) stop(kind, server string, until faults.Trigger) {
 	f := on(kind, server)
-	d.lasting(f, d.stopping, until)
+	d.lasting(f, d.holding, until)
 	isDifferent := d.lock.System.Sentinels > 0 || kind == "crash-node" && d.lock.System.Replicas > 0
 	if d.way.alsoIf(isDifferent, "only the server's process fails, not its machine") {
 		last := &d.Faults[len(d.Faults)-1]
@@ -138,7 +138,7 @@ func plannedFailover(d *draft) {
 	f := faults.Spec{Kind: "failover", How: "command", For: locks.Duration(d.settings.Margin())}
 	switch {
 	case d.lock.HasStandby(): // a switchover stops the primary, and then promotes the standby
-		d.lasting(on("crash-node", scenario.RoleHolder), d.stopping, afterItsTime)
+		d.lasting(on("crash-node", scenario.RoleHolder), d.holding, afterItsTime)
 		d.Faults[len(d.Faults)-1].Silent = false
 		return
 	case d.lock.System.OneAddress:
@@ -164,7 +164,7 @@ func connectionsBreak(d *draft) {
 
 func hangs(d *draft) {
 	if d.lock.System.OneAddress {
-		d.movesLagging("silent", d.stopping)
+		d.movesLagging("silent", d.holding)
 		return
 	}
 	if d.lock.System.Sharded && d.stepped && d.lead == 0 {

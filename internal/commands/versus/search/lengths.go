@@ -103,7 +103,6 @@ func (d *draft) pickPhase(least time.Duration) {
 		return
 	}
 	d.holding = faults.At(d.holding.At + later)
-	d.stopping = d.holding
 	d.acquires += later
 	d.mayRefuseAfter(d.acquires)
 }

@@ -15,7 +15,7 @@ import (
 func (l *lock) hasMembers() bool { return l.System.Elects || l.HasStandby() }
 
 // lostRequest is how long a client may wait for a request that was lost in an election. A fault must last
-// longer. Otherwise the table would wrongly say "till fixed".
+// longer. Otherwise the table would lack an answer.
 const lostRequest = 8 * time.Second
 
 // pickServer returns the server that a fault hits.
@@ -87,7 +87,7 @@ func memberHangs(d *draft) {
 	if d.lock.System.Elects {
 		d.renewThrough(server)
 	}
-	d.lasting(on("pause-node", server), d.stopping, d.unlessReplaced(w1Releases))
+	d.lasting(on("pause-node", server), d.holding, d.unlessReplaced(w1Releases))
 	d.outlastFault()
 }
 

@@ -79,7 +79,7 @@ func (d *draft) pickMoment() {
 	d.acquires = acquires
 	d.lead = 2 * margin
 	d.acquiring, d.holding = faults.At(at), faults.At(at+d.lead)
-	d.stopping, d.unhurried = d.holding, d.holding
+	d.unhurried = d.holding
 	if at < acquires {
 		d.mayRefuseAfter(acquires)
 	}

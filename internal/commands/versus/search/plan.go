@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/remedy"
@@ -34,14 +33,9 @@ type Cell struct {
 	Settings result.Settings
 	// Attempts begins with the way that broke the lock in the simulation, or else with the usual way.
 	Attempts []*Attempt
-	// UnderTraffic measures the outage, or is nil. Lasting is set if its fault lasts until it is repaired.
-	UnderTraffic *scenario.Scenario
-	Lasting      bool
 	// Proposed is the remedy before its proof. Proof is the same row with that remedy. Both may be nil.
 	Proposed *result.Remedy
 	Proof    *Cell
-	// Together is set in the row Dies. It has only a run under traffic, for the column with all its proposed remedies.
-	Together *Cell
 
 	row  *row
 	lock *lock
@@ -74,7 +68,6 @@ func New(s result.Settings, world string, texts []string, ids ...string) (*Plan,
 			return nil, err
 		}
 	}
-	NameRows(p.Table)
 	return p, p.Table.Link()
 }
 
@@ -88,7 +81,7 @@ func (p *Plan) chooseRows(ids []string) {
 }
 
 func (p *Plan) addRow(r *row) error {
-	added := &result.Row{ID: r.id, How: r.how, Timed: r.timed}
+	added := &result.Row{ID: r.id, Title: r.name(), How: r.how}
 	p.Table.Rows = append(p.Table.Rows, added)
 	for _, l := range p.locks {
 		c := newCell(r, l)
@@ -107,16 +100,11 @@ func (p *Plan) addRow(r *row) error {
 
 func newCell(r *row, l *lock) *Cell {
 	usual := worst(r, l, &way{})
-	found := &result.Cell{Lock: l.Name, Column: l.Lock, Skip: usual.skip, HoldsIf: usual.holdsIf, Assumed: l.Theirs.AssumedOf(usual.decidedBy...)}
+	found := &result.Cell{Lock: l.Name, Column: l.Lock, Kind: r.kindOn(l), Skip: usual.skip, HoldsIf: usual.holdsIf, Assumed: l.Theirs.AssumedOf(usual.decidedBy...)}
 	return &Cell{Cell: found, Settings: l.settings, row: r, lock: l}
 }
 
 func (c *Cell) plan() error {
-	if c.row.timed {
-		if err := c.planTraffic(); err != nil {
-			return err
-		}
-	}
 	if err := c.stage(worst(c.row, c.lock, &way{})); err != nil {
 		return err
 	}
@@ -127,13 +115,6 @@ func (c *Cell) plan() error {
 		return nil
 	}
 	return errors.Join(c.stage(realWays(c.row, c.lock)...), c.proposeAll())
-}
-
-func (c *Cell) planTraffic() (err error) {
-	d := underTraffic(c.row, c.lock)
-	c.Lasting = slices.ContainsFunc(d.Faults, func(f faults.Spec) bool { return f.For > 0 && !f.MovesAddress() })
-	c.UnderTraffic, err = d.finish()
-	return err
 }
 
 func (c *Cell) isSimulated() bool { return c.Attempts[0].Scenario.RunsOn(scenario.Simulation) }
@@ -148,10 +129,6 @@ func (p *Plan) Scenarios() (all []*scenario.Scenario) {
 	for _, c := range p.Cells {
 		for _, a := range c.Attempts {
 			all = append(all, a.Scenario, a.withToken)
-		}
-		all = append(all, c.UnderTraffic)
-		if c.Together != nil {
-			all = append(all, c.Together.UnderTraffic)
 		}
 		for i := 0; c.Proof != nil && i < len(c.Proof.Attempts); i++ {
 			all = append(all, c.Proof.Attempts[i].Scenario)

@@ -137,12 +137,12 @@ func TestPartsAreEven(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := table.pieces(nil)
+	all := table.pieces()
 	for of := 1; of <= 3; of++ {
 		loads, pieces := make([]int, of), 0
 		for i := range loads {
 			for _, p := range share(all, results.Shard{Index: i, Of: of}) {
-				loads[i] += p.weight
+				loads[i] += p.weight()
 				pieces++
 			}
 		}
@@ -209,9 +209,6 @@ func TestOnlyFencesGetOurToken(t *testing.T) {
 			if token := c.Attempts[0].ScenarioOf(g.Name).Lock.Token; (token != "") != (g.Tokens || isAsked) {
 				t.Errorf("%s, %s: the token is %q", c.Lock, g.Name, token)
 			}
-		}
-		if token := c.UnderTraffic.Lock.Token; (token != "") != isAsked {
-			t.Errorf("%s, under traffic: the token is %q", c.Lock, token)
 		}
 	}
 }

@@ -123,11 +123,11 @@ func (c *Cell) replay(bubble func(func()), safeguards []remedy.Remedy, ways [][]
 	}
 	answer := result.OneHolder
 	for _, picks := range ways {
-		run, err := worst(c.row, changed, &way{picks: picks}).simulate(bubble, runner.DefaultSeed)
-		if err != nil || run.answer.Failed() {
-			return run.answer, err
+		found, err := worst(c.row, changed, &way{picks: picks}).simulate(bubble, runner.DefaultSeed)
+		if err != nil || found.Failed() {
+			return found, err
 		}
-		if run.answer == result.Unclear {
+		if found == result.Unclear {
 			answer = result.Unclear
 		}
 	}
@@ -163,28 +163,4 @@ func (c *Cell) planProof(ways func(changed *lock) []*draft) error {
 	c.Proof = newCell(c.row, changed)
 	c.Proposed.HoldsIf = c.Proof.HoldsIf
 	return c.Proof.stage(ways(changed)...)
-}
-
-// proposed returns the safeguards of a column that wait for their proof.
-func (p *Plan) proposed(l *lock) (all []remedy.Remedy) {
-	for _, c := range p.Cells {
-		if c.lock == l && c.Proof != nil {
-			all = append(all, c.Proposed.Safeguards...)
-		}
-	}
-	return remedy.Distinct(all)
-}
-
-// planTogether plans the run that measures the outage with all safeguards at once.
-func (c *Cell) planTogether(safeguards []remedy.Remedy) error {
-	if len(safeguards) == 0 {
-		return nil
-	}
-	changed, err := c.lock.with(remedy.Settings(safeguards))
-	if err != nil {
-		return err
-	}
-	changed.Name += "-together"
-	c.Together = newCell(c.row, changed)
-	return c.Together.planTraffic()
 }

@@ -107,16 +107,16 @@ func confirming(r *row, l *lock, picks []int) []*draft {
 func search(bubble func(func()), r *row, l *lock) (Found, error) {
 	found := Found{Answer: result.Unclear}
 	for d := range ways(r, l) {
-		run, err := d.simulate(bubble, runner.DefaultSeed)
+		answer, err := d.simulate(bubble, runner.DefaultSeed)
 		if err != nil {
 			return found, fmt.Errorf("simulate %s (%s): %w", d.Name, d.way, err)
 		}
-		if run.answer == result.Unclear {
+		if answer == result.Unclear {
 			continue
 		}
 		found.Ways++
-		found.Answer = run.answer
-		if run.answer.Failed() {
+		found.Answer = answer
+		if answer.Failed() {
 			found.Picks = d.way.picks
 			break
 		}
@@ -124,30 +124,25 @@ func search(bubble func(func()), r *row, l *lock) (Found, error) {
 	return found, nil
 }
 
-// outcome is what the table takes from a simulated run that it does not save.
-type outcome struct {
-	answer      result.Answer
-	hasConflict bool // one fault kept another from starting
-}
-
-func (d *draft) simulate(bubble func(func()), seed int64) (o outcome, err error) {
+// simulate returns the answer of a run that is not saved.
+func (d *draft) simulate(bubble func(func()), seed int64) (result.Answer, error) {
 	s, err := d.finishUnsaved()
 	if err != nil {
-		return o, err
+		return result.Unclear, err
 	}
 	h := spare.History()
 	defer spare.Return(h) // after a standstill, the process ends
 	r := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: h}
 	if err := r.Thin().DoIn(bubble, runner.Simulated, io.Discard); err != nil {
-		return o, err
+		return result.Unclear, err
 	}
 	v, err := checker.Judge(h)
 	if err != nil {
-		return o, err
+		return result.Unclear, err
 	}
-	answer := Read(v, h).Answer
+	answer, _ := result.AnswerOf(v)
 	if len(v.Reasons) > 0 && !answer.Failed() {
-		answer = result.Unclear
+		return result.Unclear, nil
 	}
-	return outcome{answer, hasConflict(h)}, nil
+	return answer, nil
 }

@@ -1,0 +1,88 @@
+package answer
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/report/document"
+)
+
+// figure is one number of a loop.
+type figure struct {
+	of   func(runner.Loop) float64
+	unit string
+}
+
+var (
+	// A range in microseconds is narrow enough for a column of the terminal.
+	nearMedian = figure{func(x runner.Loop) float64 { return x.Median.Seconds() * 1e6 }, "µs"}
+	median     = figure{func(x runner.Loop) float64 { return x.Median.Seconds() * 1000 }, " ms"}
+	rate       = figure{func(x runner.Loop) float64 { return x.Rate }, ""}
+)
+
+// in returns the figure of a loop with the digits on which all turns agree, but at most two. If they agree on none,
+// it returns their range.
+func (f figure) in(turns [][]runner.Loop, loop int) string {
+	var values []float64
+	for _, turn := range turns {
+		values = append(values, f.of(turn[loop]))
+	}
+	least, most := slices.Min(values), slices.Max(values)
+	for _, digits := range []int{2, 1} {
+		if text := rounded(least, digits); text == rounded(most, digits) {
+			return text + f.unit
+		}
+	}
+	return rounded(least, 1) + "–" + rounded(most, 1) + f.unit
+}
+
+func rounded(value float64, digits int) string {
+	near, _ := strconv.ParseFloat(strconv.FormatFloat(value, 'e', digits-1, 64), 64) // each float has this form
+	if near <= 0 {
+		return "0"
+	}
+	decimals := max(0, digits-1-int(math.Floor(math.Log10(near))))
+	return strconv.FormatFloat(near, 'f', decimals, 64)
+}
+
+// The indexes of result.Loops: one client, several, and one with an added round trip.
+const nearLoop, busyLoop, distantLoop = 0, 1, 2
+
+// speed has the machines of each lock, and on real servers its times without faults.
+func (t *table) speed() []document.Row {
+	all := []document.Row{{Label: "Cost"}, t.line("machines", func(l *result.Lock) document.Cell {
+		if l.Machines == 0 { // earlier releases did not count them
+			return document.Cell{Text: "not known"}
+		}
+		return document.Cell{Text: fmt.Sprint(l.Machines)}
+	})}
+	if t.World == scenario.Simulation {
+		return all
+	}
+	all = append(all, t.figures("an acquire on one machine", nearMedian, false, nearLoop), t.figures("an acquire, 2 ms round trip", median, false, distantLoop))
+	if slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return l.AddedToken }) {
+		all = append(all, t.figures("the same with a token", median, true, distantLoop))
+	}
+	return append(all, t.figures(fmt.Sprintf("grants a second, %d workers", result.Contenders), rate, false, busyLoop))
+}
+
+func (t *table) figures(label string, f figure, withToken bool, loop int) document.Row {
+	return t.line(label, func(l *result.Lock) document.Cell {
+		measured := l.Cost.Measured(withToken)
+		lacksLoop := func(turn []runner.Loop) bool { return loop >= len(turn) }
+		switch {
+		case withToken && !l.AddedToken:
+			return notApplicable
+		case len(measured) > 0 && !slices.ContainsFunc(measured, lacksLoop):
+			return document.Cell{Text: f.in(measured, loop)}
+		case l.Cost.Busy:
+			return t.marked(untested, "This machine was too busy to measure times.")
+		}
+		return untested
+	})
+}
