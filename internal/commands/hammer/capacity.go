@@ -80,19 +80,23 @@ func (c *Call) fitWorkers(s *tally.Settings, world string) error {
 		s.Workers, fit, f.name)
 }
 
-// runsAtOnce returns how many runs that mostly wait fit side by side.
-func (c *Call) runsAtOnce(workers int) int {
-	const workersPerProcessor, ofServers = 36, 128 << 20
+// The workers that one processor can carry in runs that mostly wait. Those of the table ask more often, and their
+// Sentinels have short timers.
+const inYear, inTable = 36, 18
+
+// runsAtOnce returns how many such runs fit side by side.
+func (c *Call) runsAtOnce(workers, workersPerProcessor int) int {
+	const ofServers = 128 << 20
 	byMemory := c.machine.bytes * 3 / 4 / (ofServers + int64(workers)*c.footprint().bytes)
 	return cmp.Or(c.jobs, max(1, int(min(byMemory, int64(workersPerProcessor*c.machine.processors/workers)))))
 }
 
-// gate lets only a few of those runs start at once. A start also waits, as for the first messages of Sentinels.
-func (c *Call) gate() runner.Gate { return make(runner.Gate, 2*c.machine.processors) }
+// gate lets only a few of those runs start at once, so that the others are not disturbed.
+func (c *Call) gate() runner.Gate { return make(runner.Gate, c.machine.processors+1) }
 
 // sideBySide returns how long runs of some lengths take, if each begins as soon as it has room.
-func (c *Call) sideBySide(lengths []time.Duration, workers int) time.Duration {
-	ends := make([]time.Duration, c.runsAtOnce(workers))
+func (c *Call) sideBySide(lengths []time.Duration, workers, workersPerProcessor int) time.Duration {
+	ends := make([]time.Duration, c.runsAtOnce(workers, workersPerProcessor))
 	var started time.Duration
 	for _, length := range slices.Backward(slices.Sorted(slices.Values(lengths))) {
 		first := slices.Index(ends, slices.Min(ends))

@@ -107,7 +107,10 @@ func runAndCheck(ctx context.Context, batch runner.Batch, jobs []*job) error {
 		var stop func()
 		running, stop = windingDown(ctx)
 		defer stop()
-		batch.EndEarly, r.Played = ctx.Done(), func() {}
+		batch.EndEarly = ctx.Done()
+		if batch.Gate == nil { // with a gate, the first servers would idle until the last have started
+			r.Played = func() {}
+		}
 	}
 	runs, err := batch.RunRound(running, r)
 	cutShort := ctx.Err() != nil

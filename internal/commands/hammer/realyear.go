@@ -45,7 +45,7 @@ func (c *Call) measureOnServers(ctx context.Context, batch runner.Batch, meter *
 	}
 	slices.SortStableFunc(runs, func(a, b *year.RealRun) int { return cmp.Compare(b.Takes(), a.Takes()) })
 	meter.followWait(fmt.Sprintf("Measuring a year on real servers, in %d runs.", len(runs)), c.timeOf(runs), 0)
-	_ = onAllProcessors(ctx, c.runsAtOnce(year.RealWorkers), runs, func(r *year.RealRun) error {
+	_ = onAllProcessors(ctx, c.runsAtOnce(year.RealWorkers, inYear), runs, func(r *year.RealRun) error {
 		r.Play() // a failed run takes only the year of its own lock
 		return nil
 	})
@@ -60,7 +60,7 @@ func (c *Call) timeOf(runs []*year.RealRun) time.Duration {
 	for _, r := range runs {
 		lengths = append(lengths, r.Takes())
 	}
-	return c.sideBySide(lengths, year.RealWorkers)
+	return c.sideBySide(lengths, year.RealWorkers, inYear)
 }
 
 // expectedRealYear is a first guess for the meter.

@@ -69,7 +69,7 @@ func (c *Call) allJobs() (jobs []*job, length time.Duration) {
 	for _, j := range jobs {
 		lengths = append(lengths, c.lasts(j.round))
 	}
-	return jobs, c.sideBySide(lengths, c.result.Settings.Workers)
+	return jobs, c.sideBySide(lengths, c.result.Settings.Workers, inTable)
 }
 
 func (c *Call) playSideBySide(ctx context.Context, batch runner.Batch, meter *meter) error {
@@ -82,7 +82,7 @@ func (c *Call) playSideBySide(ctx context.Context, batch runner.Batch, meter *me
 		}
 		j.assign(s, c.played)
 	}
-	batch.Jobs, batch.Gate = c.runsAtOnce(c.result.Settings.Workers), c.gate()
+	batch.Jobs, batch.Gate = c.runsAtOnce(c.result.Settings.Workers, inTable), c.gate()
 	meter.followWait(fmt.Sprintf("The faults have %d runs, side by side.", len(jobs)), length, c.expectedYear())
 	if err := c.runAndCount(ctx, batch, jobs, meter); err != nil {
 		return err
