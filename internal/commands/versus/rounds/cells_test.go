@@ -83,7 +83,7 @@ func TestSearchFindsWhatOneMomentMisses(t *testing.T) {
 	}{
 		{"split", waitsOnce, 3 * time.Second, "two-holders", "long work"},
 		{"split", waitsOnce, 10 * time.Second, "two-holders", "long work"},
-		{"split", "sentinel:hardened", 3 * time.Second, "two-holders", "keeps a replica"},
+		{"split", "sentinel:hardened", 3 * time.Second, "two-holders", "one side has"},
 		{"split", "sentinel:min_replicas=1:down_after=5s", 10 * time.Second, "two-holders", "the acquire"}, // a lock from within the lag outlasts the failover
 		{"dies-unreplicated", "sentinel:hardened", 10 * time.Second, "two-holders (priority)", "replica-priority"},
 		{"dies-unreplicated", "sentinel:hardened", 3 * time.Second, "two-holders (8s, priority)", "replica-priority"}, // this lease ends before the failover
