@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/checker"
 	"lockchaos/faults"
 	"lockchaos/internal/cluster/remote"
 	"lockchaos/internal/commands/app"
@@ -265,9 +266,31 @@ func (r released) isWhole(file string, read any) {
 	if err != nil {
 		r.Fatal(err)
 	}
+	if filepath.Base(file) == "hammer.json" {
+		was = withTodaysCauses(was)
+	}
 	if at := lostValue(file, was, now); at != "" {
 		r.Errorf("%s is lost", at)
 	}
+}
+
+// withTodaysCauses renames the causes in the keys and texts of some JSON.
+func withTodaysCauses(value any) any {
+	switch v := value.(type) {
+	case string:
+		return checker.CauseNamed(v)
+	case []any:
+		for i := range v {
+			v[i] = withTodaysCauses(v[i])
+		}
+	case map[string]any:
+		renamed := map[string]any{}
+		for key, x := range v {
+			renamed[checker.CauseNamed(key)] = withTodaysCauses(x)
+		}
+		return renamed
+	}
+	return value
 }
 
 // opensAs checks that today's type T keeps all values of the JSON files that match a pattern.
