@@ -329,7 +329,7 @@ func recounted(t *testing.T, c *Call, dir string, change func(*history.History))
 		t.Fatal(err)
 	}
 	change(h)
-	counts, err := tally.Count(tally.Run{History: h, Verdict: run.Verdict})
+	counts, err := tally.Count(tally.Run{History: h})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -70,7 +70,7 @@ func One(noun string) string {
 	return "a " + noun
 }
 
-// conflict has the checker's incidents of one try, or one incident without a try.
+// conflict has the checker's incidents of one try or of one unplanned failover, or else one incident.
 type conflict struct {
 	checker.Incident // the first with a loss, or else the first; its Rivals and Lost are those of all
 	kind             *plan.Kind
@@ -91,13 +91,21 @@ func (c *analyser) incidents() []*conflict {
 }
 
 func (c *analyser) conflicts() (all []*conflict) {
-	ofTry := map[*fault]*conflict{}
+	type event struct {
+		try     *fault
+		masters string // of a failover without a fault
+	}
+	known := map[event]*conflict{}
 	for _, found := range c.Verdict.Incidents {
 		kind, f := c.kindOf(found)
-		x := ofTry[f]
-		if x == nil || f == nil {
+		key := event{try: f}
+		if kind == Stall {
+			key.masters = strings.Join(slices.Sorted(slices.Values(found.Masters)), " ")
+		}
+		x := known[key]
+		if x == nil || key == (event{}) {
 			x = &conflict{kind: kind, fault: f, from: found.At}
-			ofTry[f], all = x, append(all, x)
+			known[key], all = x, append(all, x)
 		}
 		rivals, lost := x.Rivals+found.Rivals, x.Lost+found.Lost
 		if x.first == nil || x.Lost <= 0 && found.Lost > 0 {
