@@ -49,7 +49,7 @@ func TestEachPrintedCommandRuns(t *testing.T) {
 		lines = append(lines, html.UnescapeString(line))
 	}
 	slices.Sort(lines)
-	contains(t, "the commands", strings.Join(lines, "\n"), "./chaos odds ", "./chaos replay ", "--faults pause ", "--faults restart ")
+	contains(t, "the commands", strings.Join(lines, "\n"), "./chaos replay ", "--faults pause ", "--faults restart ")
 	for _, line := range slices.Compact(lines) {
 		paste(line)
 	}

@@ -16,6 +16,8 @@ import (
 	"lockchaos/internal/cli/kinds"
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/cli/show"
+	"lockchaos/internal/commands/hammer"
+	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/nearest"
 	"lockchaos/internal/text/redact"
 )
@@ -42,7 +44,8 @@ const reportHelp = `report shows saved results again, in the format that you cho
 With -o FILE.zip, report saves one run as a failure file. A colleague can read that file with chaos report, and repeat the run with chaos replay. The file names your commit, and has none of your files unless you name them with --include.`
 
 func reportCommand() *cobra.Command {
-	var format, file, incident string
+	var format, file, incident, budget string
+	var assume []string
 	var extras failure.Extras
 	var verbose bool
 	names := show.Formats()
@@ -52,10 +55,14 @@ func reportCommand() *cobra.Command {
 		Long:  reportHelp + seeManual("results"),
 		Example: `  chaos report latest
   chaos report latest -o report.html
+  chaos report latest --assume deaths=1h --budget 99.9%
   chaos report results/runs --trend -o trend.html
   chaos report results/runs/ID/single.hammer/none/t1 -o failure.zip`,
 		Args: needsArgs("a directory with results, or latest", 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if (assume != nil || budget != "") && (cmd.Flags().Changed("trend") || filepath.Ext(file) == failure.Extension) {
+				return exit.Usage(errors.New("--assume and --budget change the answer of one hammer, and neither a trend nor a failure file"))
+			}
 			if extras.Values {
 				redact.ShowValues()
 			}
@@ -87,6 +94,9 @@ func reportCommand() *cobra.Command {
 			if err != nil {
 				return exit.Usage(err)
 			}
+			if assume != nil || budget != "" {
+				return writeOtherYear(cmd.OutOrStdout(), r, assume, budget, show.VersusFormat(format, verbose), file)
+			}
 			form := show.RenderingOf(format)
 			form.Verbose = verbose
 			return show.Result(cmd.OutOrStdout(), r, form, file)
@@ -98,8 +108,31 @@ func reportCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&extras.Values, "show-values", false, "keep the values of your adapter's flags and variables in the page or the failure file")
 	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a run of hammer: save only the failure under this fault, such as partition (default: one zip file for each kind of failure)")
 	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of run, show each scenario; for a result of explore, show every cause with all its commands; for a result of hammer or versus, show all tables and notes")
+	cmd.Flags().StringArrayVar(&assume, "assume", nil, "for a result of hammer: answer from its saved costs with another assumption of the year, such as deaths=1h; may be repeated")
+	cmd.Flags().StringVar(&budget, "budget", "", "for a result of hammer: answer from its saved costs with another budget, such as 99.9%")
 	cmd.Flags().Bool("trend", false, "write an HTML page that shows how the results in a directory have changed over time")
 	return cmd
+}
+
+// writeOtherYear writes the answer of a hammer for other assumptions or another budget. The saved result stays as it is.
+func writeOtherYear(out io.Writer, r *results.Result, assume []string, budget, format, file string) error {
+	if r.Kind != results.KindHammer || !kinds.Ended(r) {
+		return exit.Usage(errors.New("--assume and --budget need the result of one hammer that has ended"))
+	}
+	if format != "verbose" && !slices.Contains(versusFormats, format) {
+		return exit.Usage(fmt.Errorf("--format %s: with --assume or --budget, expected one of %s", format, strings.Join(versusFormats, ", ")))
+	}
+	c := hammer.Call{Dir: r.Dir}
+	if err := results.Load(r.Dir, hammer.File, &c); err != nil {
+		return exit.OfReading(err)
+	}
+	switch err := c.Revise(assume, budget); {
+	case errors.Is(err, hammer.ErrUnmeasured):
+		return exit.With(results.ExitInconclusive, err)
+	case err != nil:
+		return exit.Usage(err)
+	}
+	return show.Save(out, file, func(w io.Writer) error { return c.Write(w, format, r.Dir, show.Columns(w)) })
 }
 
 // writeTrend writes the trend of the suites in a results directory.

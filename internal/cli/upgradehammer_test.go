@@ -106,6 +106,7 @@ func TestTheReleasedYearAndShardsOpen(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	eachArchive(t, withTheYear, nil, func(r released) {
 		r.chaos(0, "What does a year cost?", "report", "hammer/latest")
+		r.chaos(results.ExitInconclusive, "", "report", "hammer/latest", "--budget", "99.9%")
 		r.chaos(0, "merged from 2 of 2 shards", "merge", "hammer-shards")
 		opensAs[savedHammer](r, "year-nights/*/*/"+hammer.File)
 		opensAs[versus.Comparison](r, "year-nights/*/*/versus.json")

@@ -166,7 +166,7 @@ func (x *tab) checkLayout(t *testing.T, page string) {
 	}
 }
 
-var quickYear = []string{"crashes=0/year", "hangs=0/year", "cuts=0/year", "splits=0/year", "jumps=0/year", "upgrades=0/year"}
+var quickYear = []string{"crashes=0/year", "hangs=0/year", "cuts=0/year", "splits=0/year", "jumps=0/year", "upgrades=0/year", "zones=0/year"}
 
 func TestThePageOfAHammerFitsEachScreen(t *testing.T) {
 	testtier.In(t, testtier.CI)

@@ -12,10 +12,18 @@ func (c *Call) curesOf(x *yearLock) (all []*yearLock) {
 	if x.Unmeasured != "" || !x.lab.HasNeedlessOutage(x.Column) {
 		return nil
 	}
-	text := x.Lock + ":" + column.Hardened
-	if hardened, err := column.Parse([]string{text}, c.year.servers); err == nil && hardened[0].Lock.Breaker && !x.of.Lock.Breaker && x.of.target().HasVotes {
-		cured := c.yearLockOf(x.of, text)
-		cured.Name, cured.Cure = x.Name+" with our recipe", &year.Cure{Client: "redsync", Settings: "our recipe, docs/redsync.md", Price: "a file of Go to keep"}
+	against := x.lab.Lock.Trouble()
+	for _, cure := range x.lab.Lock.Cures(against) {
+		words := &year.Cure{Client: cure.Client, Code: cure.Code, Price: cure.Price, Caveats: cure.Caveats()}
+		if cure.Lock == "" {
+			x.Untried = words
+			continue
+		}
+		cured := c.yearLockOf(x.of, cure.Lock)
+		cured.Name, cured.Cure = x.Name+" with our settings", words
+		if against == column.LostMinority {
+			cured.Name = x.Name + " with our recipe"
+		}
 		all = append(all, cured)
 	}
 	return all

@@ -2,6 +2,7 @@ package hammer
 
 import (
 	"encoding/json"
+	"errors"
 	"reflect"
 	"regexp"
 	"runtime"
@@ -60,34 +61,44 @@ func inTerminal(t *testing.T, c *Call) string {
 	return strings.Join(strings.Fields(written(t, c, "terminal", "DIR")), " ")
 }
 
-// The budget is the only setting that differs, so the costs are measured once.
+// The costs are measured once, and each other question gets its answer from the saved ones.
 func TestEachLockCanBeTheAnswer(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	o := withYear(t, options(0, "pause,restart", "single", "sentinel", "redlock"), only("deaths=2/year", "hangs=2/year")...)
-	o.Guards = []string{"none", "version"}
+	o := withYear(t, options(0, "pause", "single", "sentinel", "redlock"), only("deaths=2/year", "hangs=2/year", "zones=0.5/year")...)
+	o.Guards, o.Command = []string{"none", "version"}, "chaos hammer --assume deaths=2/year --budget '1 d' --seed 1"
 	c, _ := simulated(t, o, nil)
-	y := c.result.Year
-	for budget, says := range map[time.Duration][]string{
-		y.Budget:         {"Take one Redis: its minutes of outage, 31 a year, fit a budget of 53 (99.99 %).", "For 99.995 %, take Sentinel.", "takes about 26 min or more to replace, take Sentinel."},
-		10 * time.Minute: {"Take Sentinel:", "SENTINEL RESET"},
-		time.Minute:      {"Take Redlock (5) with our recipe:", "docs/redsync.md"},
-		time.Millisecond: {"No measured lock keeps", "(99.999999997 %)"},
-		0:                {"within a budget of 0 (100 %) a year. The nearest is Redlock (5) with our recipe"},
-	} {
-		y.Budget = budget
-		if err := y.Decide(); err != nil {
-			t.Fatal(err)
+	revised := func(budget string, assume ...string) (*Call, error) {
+		saved := new(Call)
+		if err := json.Unmarshal([]byte(written(t, c, "json", "")), saved); err != nil || said(t, saved) != said(t, c) {
+			t.Fatalf("the saved year reads differently (%v):\n%s", err, said(t, saved))
 		}
-		for _, words := range says {
-			if text := inTerminal(t, c); !strings.Contains(text, words) || c.Describe().ExitCode != results.ExitExpected {
-				t.Errorf("a budget of %s: the answer lacks %q, or fails:\n%s", budget, words, text)
+		return saved, saved.Revise(assume, budget)
+	}
+	for _, x := range []struct {
+		budget       string
+		assume, says []string
+	}{
+		{"", nil, []string{"Take Sentinel:", "For 99.98 %, take one Redis.", "If a zone is down for about 4", "SENTINEL RESET", "MaxRetries: -1", "docs/redsync.md"}},
+		{"", []string{"zones=0"}, []string{"Take one Redis: its minutes of outage, 31 a year, fit a budget of 53 (99.99 %).", "takes about 26 min or more to replace, take Sentinel."}},
+		{"99.9%", []string{"deaths=1h"}, []string{"Take one Redis: its minutes of outage, 180 a year", "hammer --seed 1 --assume deaths=2/year,1h --budget 99.9%"}},
+		{"", []string{"pauses=1/day,1m"}, []string{"of them, pauses 36 36 36", "each worker has 370 pauses"}},
+		{"3.5m", nil, []string{"Take Sentinel with our settings:", "SENTINEL RESET"}},
+		{"1m", nil, []string{"Take Redlock (5) with our recipe:"}},
+		{"1ms", nil, []string{"No measured lock keeps", "(99.999999997 %)"}},
+		{"100%", nil, []string{"within a budget of 0 (100 %) a year. The nearest is Redlock (5) with our recipe"}},
+	} {
+		saved, err := revised(x.budget, x.assume...)
+		for _, words := range x.says {
+			if text := inTerminal(t, saved); err != nil || !strings.Contains(text, words) || saved.Describe().ExitCode != results.ExitExpected {
+				t.Errorf("%q, %q: the answer lacks %q, or fails (%v):\n%s", x.budget, x.assume, words, err, text)
 			}
 		}
 	}
-	var saved Call
-	if err := json.Unmarshal([]byte(written(t, c, "json", "")), &saved); err != nil || said(t, &saved) != said(t, c) {
-		t.Errorf("the saved year reads differently (%v):\n%s", err, said(t, &saved))
+	for assume, flag := range map[string]string{"cuts=1/year": "cuts=1/year,1m", "jobs=5/s": "jobs=5/s", "cores=2": "cores=2"} {
+		if _, err := revised("", assume); !errors.Is(err, ErrUnmeasured) || !strings.HasSuffix(err.Error(), "--seed 1 --assume "+flag) {
+			t.Errorf("%s: %v", assume, err)
+		}
 	}
 	checks := c.Describe().Checks
 	if c.result.Year = nil; !reflect.DeepEqual(c.Describe().Checks, checks) {
@@ -162,6 +173,43 @@ func TestAnInconclusiveTestGivesNoAdvice(t *testing.T) {
 	for _, format := range []string{"json", "terminal", "markdown", "html"} {
 		if advice := regexp.MustCompile(`"take"|"nearest|Take |take this`).FindString(written(t, c, format, "")); advice != "" {
 			t.Errorf("the %s has %s", format, advice)
+		}
+	}
+}
+
+// The cost of a hang grows until the down-after, and then stays.
+func TestTheChoiceFlipsNearThePrintedLength(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	with := func(length time.Duration) *year.Year {
+		o := withYear(t, options(0, "", "sentinel"), only("splits=8/year,"+length.String())...)
+		o.Budget = "3m"
+		return yearAlone(t, o)
+	}
+	y := with(time.Minute)
+	y.Assumed = slices.DeleteFunc(y.Assumed, func(a year.Assumption) bool { return a.Rate == 0 })
+	for y.Assumed[0].Length > 0 && y.Take == "" {
+		y.Assumed[0].Length -= time.Second
+		if err := y.Decide(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	flip := y.Assumed[0].Length
+	if with(flip*3/4).Take == "" || with(flip*4/3).Take != "" {
+		t.Errorf("the choice does not flip near %s", flip)
+	}
+}
+
+func TestTheLoadMustFitTheKeysAndTheWorkers(t *testing.T) {
+	for _, x := range []struct {
+		workers, keys int
+		says          string
+	}{{40, 0, "give their number as --keys"}, {40, 5, "5 locks can serve only 16.7/s"}, {5, 100, "Raise --workers"}, {40, -1, "expected 1 to"}, {40, 10_000, ""}} {
+		o := withYear(t, options(0, "", "single"), "jobs=20/s")
+		o.Work, o.Workers, o.Keys = "300ms", x.workers, x.keys
+		c, err := Plan(o)
+		if x.says == "" && (err != nil || c.year.Jobs != 20 || c.year.Workers != 40) || x.says != "" && (err == nil || !strings.Contains(err.Error(), x.says)) {
+			t.Errorf("%+v: %v", x, err)
 		}
 	}
 }

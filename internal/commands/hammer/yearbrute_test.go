@@ -5,11 +5,13 @@ import (
 	"math"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 	"lockchaos/internal/report/stats"
@@ -22,7 +24,8 @@ import (
 // bruteSetting has its times in seconds.
 type bruteSetting struct {
 	ttl, work, rest, downAfter float64
-	workers                    int
+	workers, keys              int
+	isSilent                   bool
 }
 
 type bruteLock struct {
@@ -42,7 +45,7 @@ func (s bruteSetting) locks() []bruteLock {
 }
 
 // faults returns the faults of a scenario, and the time of the last repair.
-func (l bruteLock) faults(a year.Assumption, machine int, at float64, workers int) (all []string, end float64) {
+func (l bruteLock) faults(a year.Assumption, machine int, at float64, s bruteSetting) (all []string, end float64) {
 	on := func(i int) string {
 		if l.text == "sentinel" {
 			return fmt.Sprintf("n%d, s%[1]d", i)
@@ -50,6 +53,9 @@ func (l bruteLock) faults(a year.Assumption, machine int, at float64, workers in
 		return fmt.Sprint("n", i)
 	}
 	add := func(keys string, length float64) {
+		if s.isSilent && slices.Contains([]*year.Fault{year.Death, year.Cut, year.Split, year.Zone}, a.Kind()) {
+			keys += ", silent: true"
+		}
 		all = append(all, fmt.Sprintf("{fault: %s, from: at %.3fs, for: %gs, most: %gs, optional: true}", keys, at, length, length+60))
 		end = at + length
 	}
@@ -57,13 +63,17 @@ func (l bruteLock) faults(a year.Assumption, machine int, at float64, workers in
 	switch a.Kind() {
 	case year.Death, year.Crash:
 		add("crash-node, nodes: ["+on(machine)+"]", max(length, l.staysDown))
+	case year.Zone:
+		for i := 1 + (machine-1)%year.Zones; i <= l.machines; i += year.Zones {
+			add("crash-node, nodes: ["+on(i)+"]", max(length, l.staysDown))
+		}
 	case year.Hang:
 		add("pause-node, nodes: ["+on(machine)+"]", length)
 	case year.Split:
 		add("partition, how: split, hosts: [w1], nodes: ["+on(machine)+"]", length)
 	case year.Cut:
 		var sources []string
-		for i := range workers {
+		for i := range s.workers {
 			sources = append(sources, scenario.HostName(i))
 		}
 		if l.text == "sentinel" {
@@ -97,8 +107,11 @@ func (s bruteSetting) scenario(l bruteLock, a year.Assumption, try int) (*scenar
 		return strings.Join(all, ", ")
 	}
 	from := 2 + float64(s.workers+2)*s.work + s.rest*(1+rng.Float64())
-	all, end := l.faults(a, 1+try%l.machines, from, s.workers)
+	all, end := l.faults(a, 1+try%l.machines, from, s)
 	end += s.ttl + 15 + s.work + 3*s.rest/float64(s.workers)
+	if s.isSilent { // a call may hang until the next retransmission
+		end += min(120, a.Length.Seconds())
+	}
 	nodes := l.nodes
 	if a.Kind() == year.Upgrade && l.staysDown == 0 { // a Redis saves when it shuts down
 		nodes = strings.TrimPrefix(nodes+", persistence: everysec", ", ")
@@ -111,17 +124,25 @@ func (s bruteSetting) scenario(l bruteLock, a year.Assumption, try int) (*scenar
 	return scenario.Parse([]byte(text), "brute.yaml")
 }
 
-// bruteCount looks at each worker every 10 ms. The clock of its job runs unless somebody works, and the job is late after a
-// second. It returns the mean of the workers, in seconds.
+// bruteCount looks at each worker every 10 ms. The clock of its job runs unless somebody works on its key, and the job
+// is late after a second. It returns the mean of the workers, in seconds.
 func (s bruteSetting) bruteCount(h *history.History, ignored string) (lost float64, hasTwoHolders bool) {
 	const step = 10 * time.Millisecond
-	inside, clocks, hasWritten := map[string]bool{}, map[string]time.Duration{}, map[string]bool{}
+	inside, wants, clocks, hasWritten := map[string]string{}, map[string]string{}, map[string]time.Duration{}, map[string]bool{}
+	isHeld := func(key, except string) bool {
+		for worker, held := range inside {
+			if held == key && worker != except {
+				return true
+			}
+		}
+		return false
+	}
 	now := time.Duration(0)
 	for _, e := range h.Events {
 		for ; now < e.T; now += step {
 			for worker := range clocks {
-				if len(inside) > 1 || len(inside) == 1 && !inside[ignored] {
-					break
+				if isHeld(wants[worker], ignored) {
+					continue
 				}
 				clocks[worker] += step
 				if clocks[worker] == time.Second+step {
@@ -135,9 +156,10 @@ func (s bruteSetting) bruteCount(h *history.History, ignored string) (lost float
 		switch {
 		case e.Kind == history.Call && e.Do == history.Acquire && e.Host != ignored:
 			clocks[e.Host] += 0
+			wants[e.Host] = e.Lock
 		case e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK:
-			hasTwoHolders = hasTwoHolders || len(inside) > 0
-			inside[e.Host] = true
+			hasTwoHolders = hasTwoHolders || isHeld(e.Lock, "")
+			inside[e.Host] = e.Lock
 		case e.Kind == history.Return && e.Do == history.Write:
 			hasWritten[e.Host] = e.Result == history.OK
 		case e.Kind == history.Call && e.Do == history.Release:
@@ -153,57 +175,83 @@ func (s bruteSetting) bruteCount(h *history.History, ignored string) (lost float
 	return lost / float64(s.workers), hasTwoHolders
 }
 
-func (s bruteSetting) check(t *testing.T) (fewestBroken float64) {
-	seconds := func(n float64) time.Duration { return time.Duration(n * float64(time.Second)) }
-	for _, l := range s.locks() {
-		o := withYear(t, options(0, "", l.text), "deaths=5m")
-		o.TTL, o.DownAfter, o.Workers, o.Work, o.Rest, o.HasRest = seconds(s.ttl), seconds(s.downAfter), s.workers, seconds(s.work).String(), seconds(s.rest), true
-		y, p := yearAlone(t, o), yearPlan{bubble: o.Bubble}
-		var minutes, broken, below, above float64
-		for _, a := range y.Assumed {
-			tries := 30
-			if l.text == "sentinel" { // only a third of them hit the master
-				tries = 90
-			}
-			without, broke := make([]float64, tries), make([]bool, tries)
-			err := eachNumber(t.Context(), runtime.GOMAXPROCS(0), tries, func(i int) error {
-				sc, err := s.scenario(l, a, i)
-				if err != nil {
-					return err
-				}
-				h, err := p.simulate(sc, int64(1000+i), nil)
-				without[i], broke[i] = s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split])
-				return err
-			})
-			if err != nil {
-				t.Fatal(err)
-			}
-			times, n, sum := a.Rate*float64(l.machines), 0, 0.0
-			if a.Kind() == year.Upgrade {
-				times = a.Rate
-			}
-			for i := range tries {
-				sum += without[i]
-				if broke[i] {
-					n++
-				}
-			}
-			t.Logf("  %s, %s: %.1f s, %d of %d broke", l.text, a.Fault, sum/float64(tries), n, tries)
-			rate := stats.NewRate(n, tries)
-			minutes += times * sum / float64(tries) / 60
-			share := float64(n) / float64(tries)
-			broken += times * share
-			below, above = math.Hypot(below, times*(share-rate.Low)), math.Hypot(above, times*(rate.High-share))
-		}
-		col := y.Columns[0]
-		t.Logf("%s: %.1f minutes, by brute force %.1f; two holders %.2f (%.2f to %.2f), by brute force %.2f (%.2f to %.2f)",
-			l.text, col.Without.Mean, minutes, col.TwoHolders.Mean, col.TwoHolders.Low, col.TwoHolders.High, broken, broken-below, broken+above)
-		if math.Abs(col.Without.Mean-minutes) > max(0.5, minutes/5) || col.TwoHolders.High < broken-below || col.TwoHolders.Low > broken+above {
-			t.Errorf("%s: the year is wrong: %+v", l.text, col.Costs)
-		}
-		fewestBroken = max(fewestBroken, min(col.TwoHolders.Low, broken-below))
+// onKeys lets each job draw a key. The workers keep the rests of the scenario, and stay until its end.
+func (s bruteSetting) onKeys(sc *scenario.Scenario, try int) runner.Pilot {
+	if s.keys == 0 {
+		return nil
 	}
-	return fewestBroken
+	return func(worker int) func(runner.Turn) runner.Next {
+		rng := rand.New(rand.NewPCG(uint64(try), uint64(worker)))
+		key := rng.IntN(s.keys)
+		return func(t runner.Turn) runner.Next {
+			if t.HasWorked {
+				key = rng.IntN(s.keys)
+			}
+			return runner.Next{Key: key, Leaves: t.HasWorked && t.Now > sc.Workload.For.D()}
+		}
+	}
+}
+
+// check plays each fault some times on each machine.
+func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...string) (fewestBroken float64) {
+	seconds := func(n float64) time.Duration { return time.Duration(n * float64(time.Second)) }
+	o := withYear(t, options(0, "", l.text), assume...)
+	o.TTL, o.DownAfter, o.Workers, o.Work, o.Rest, o.HasRest = seconds(s.ttl), seconds(s.downAfter), s.workers, seconds(s.work).String(), seconds(s.rest), true
+	o.Keys = s.keys
+	y, p := yearAlone(t, o), yearPlan{bubble: o.Bubble}
+	var minutes, broken, below, above float64
+	for _, a := range slices.DeleteFunc(slices.Clone(y.Assumed), func(a year.Assumption) bool { return a.Rate == 0 }) {
+		without, broke := make([]float64, tries), make([]bool, tries)
+		err := eachNumber(t.Context(), runtime.GOMAXPROCS(0), tries, func(i int) error {
+			sc, err := s.scenario(l, a, i)
+			if err != nil {
+				return err
+			}
+			h, err := p.simulate(sc, int64(1000+i), s.onKeys(sc, i))
+			without[i], broke[i] = s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split])
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		times, n, sum := a.Rate*float64(l.machines), 0, 0.0
+		switch a.Kind() {
+		case year.Upgrade:
+			times = a.Rate
+		case year.Zone:
+			times = a.Rate * float64(min(l.machines, year.Zones))
+		}
+		for i := range tries {
+			sum += without[i]
+			if broke[i] {
+				n++
+			}
+		}
+		cost := y.Columns[0].Cost(a.Fault)
+		t.Logf("  %s, %s: %.1f s, %d of %d broke; the year has %.1f s and %.2f", l.text, a.Fault, sum/float64(tries), n, tries, cost.Without, cost.TwoHolders.Mean)
+		rate := stats.NewRate(n, tries)
+		minutes += times * sum / float64(tries) / 60
+		share := float64(n) / float64(tries)
+		broken += times * share
+		below, above = math.Hypot(below, times*(share-rate.Low)), math.Hypot(above, times*(rate.High-share))
+	}
+	col := y.Columns[0]
+	t.Logf("%s: %.1f minutes, by brute force %.1f; two holders %.2f (%.2f to %.2f), by brute force %.2f (%.2f to %.2f)",
+		l.text, col.Without.Mean, minutes, col.TwoHolders.Mean, col.TwoHolders.Low, col.TwoHolders.High, broken, broken-below, broken+above)
+	if math.Abs(col.Without.Mean-minutes) > max(0.2, minutes/4) || col.TwoHolders.High < broken-below || col.TwoHolders.Low > broken+above {
+		t.Errorf("%s: the year is wrong", l.text)
+	}
+	return min(col.TwoHolders.Low, broken-below)
+}
+
+func TestTheYearOfManyKeysByBruteForce(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	s := bruteSetting{ttl: 4, work: 0.5, rest: 1, downAfter: 5, workers: 15, keys: 100, isSilent: true}
+	for i, assume := range [][]string{{"crashes=2/year", "jumps=2/year", "hangs=2/year,8s"}, {"splits=2/year,20s", "hangs=2/year,10s"}} {
+		if s.check(t, s.locks()[i], 30, only(assume...)...) <= 0 {
+			t.Error("no interval of two holders is above zero")
+		}
+	}
 }
 
 func TestTheYearByBruteForce(t *testing.T) {
@@ -215,7 +263,16 @@ func TestTheYearByBruteForce(t *testing.T) {
 		{ttl: 60, work: 20, rest: 60, downAfter: 30, workers: 3},
 	} {
 		t.Run(fmt.Sprint(s.work, "s"), func(t *testing.T) {
-			if s.check(t) <= 0 {
+			fewestBroken := 0.0
+			s.isSilent = true
+			for _, l := range s.locks() {
+				tries := 30
+				if l.text == "sentinel" { // only a third of them hit the master
+					tries = 90
+				}
+				fewestBroken = max(fewestBroken, s.check(t, l, tries, "deaths=5m", "zones=5m"))
+			}
+			if fewestBroken <= 0 {
 				t.Error("no interval of two holders is above zero")
 			}
 		})

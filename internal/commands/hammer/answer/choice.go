@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
@@ -77,7 +78,7 @@ func (t table) onSentinels(taken year.Column) string {
 	for _, l := range t.locks {
 		isTaken := l.Name == taken.Name || withCure(t.r.Year, year.Column{Name: l.Name}).Name == taken.Name
 		if isTaken && l.DownAfter > 0 {
-			return "After you replace a machine, run SENTINEL RESET on each Sentinel in turn."
+			return remedy.ResetSentinels
 		}
 	}
 	return ""

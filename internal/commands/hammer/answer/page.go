@@ -198,7 +198,7 @@ func (t table) yearChart() []document.Block {
 	if other := otherDownAfters(t.r); other != nil {
 		caption += " The year has the down-after of a stock Sentinel, and the table a shorter one, " + plural.List(other, "or") + ". --down-after sets both."
 	}
-	caption = joined(append([]string{caption}, cures(y)...)...)
+	caption = joined(append([]string{caption}, cures(y, false)...)...)
 	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
 }
 

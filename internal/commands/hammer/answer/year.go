@@ -169,7 +169,7 @@ func (t table) yearTable() []document.Block {
 func (t table) yearTerms() (all []document.Block) {
 	y := t.r.Year
 	if hasCosts(y) {
-		all = slices.Concat(aside(joined(yearSettings(y), assumed(y))), document.Paragraphs(document.Usual, cures(y)...))
+		all = slices.Concat(aside(joined(yearSettings(y), assumed(y))), document.Paragraphs(document.Usual, cures(y, false)...))
 	}
 	for _, col := range cmp.Or(y, &year.Year{}).Columns {
 		if col.Unmeasured != "" {
@@ -191,16 +191,21 @@ func onRealServers(col year.Column) (words string) {
 	return words
 }
 
-// cures has the settings of each client, with their price.
-func cures(y *year.Year) (all []string) {
-	for i, col := range y.Columns {
-		if c := col.Cured(); c != nil && i > 0 {
-			words := fmt.Sprintf("For %s, give %s %s.", y.Columns[i-1].Name, c.Client, c.Settings)
-			if c.Price != "" {
-				words += " The price: " + c.Price + "."
-			}
-			all = append(all, words)
+// cures has the settings of each client, with their price. The terminal has no room for their caveats.
+func cures(y *year.Year, withCaveats bool) (all []string) {
+	for _, col := range y.Columns {
+		c, note := withCure(y, col).Cured(), ""
+		if c == nil {
+			c, note = col.Untried, "This test could not measure that."
 		}
+		if c == nil || isCured(col) {
+			continue
+		}
+		words := joined(fmt.Sprintf("For %s, use %s.", col.Name, c.Code), c.Price, note)
+		if withCaveats {
+			words = joined(words, joined(c.Caveats...))
+		}
+		all = append(all, words)
 	}
 	return all
 }
@@ -218,8 +223,8 @@ func yearSettings(y *year.Year) string {
 		default:
 			simulated++
 		}
-		if col.Client != "" && !slices.Contains(clients, col.Client) {
-			clients = append(clients, col.Client)
+		if client := strings.TrimPrefix(col.Client, "Go's "); client != "" && !slices.Contains(clients, client) {
+			clients = append(clients, client)
 		}
 	}
 	terms := []string{rough(y.Jobs) + " jobs a second"}

@@ -29,7 +29,7 @@ func (y *Year) IsReleased() bool { return y.Odds != "" }
 // Cured returns the cure of a column, or nil. The only one of an earlier release was the recipe.
 func (col Column) Cured() *Cure {
 	if col.IsRecipe {
-		return &Cure{Client: "redsync", Settings: "our recipe, docs/redsync.md"}
+		return &Cure{Client: "redsync", Code: "the recipe in docs/redsync.md"}
 	}
 	return col.Cure
 }

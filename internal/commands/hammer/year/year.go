@@ -57,6 +57,8 @@ type Column struct {
 	Renews bool   `json:"watchdog,omitempty"`
 	// Cure is set if this is the lock of the previous column, with other settings of its client.
 	Cure *Cure `json:"cure,omitempty"`
+	// Untried is a cure for this lock that we cannot run.
+	Untried *Cure `json:"untried_cure,omitempty"`
 	// IsReal is set if the costs come from real servers. Saw then says what a worker got from its client if it stayed
 	// away until the repair. Promotion is the assumed time after which a standby takes over.
 	IsReal    bool          `json:"real,omitempty"`
@@ -83,9 +85,10 @@ type Column struct {
 
 // Cure has the settings of a client that end a needless outage, in its own syntax.
 type Cure struct {
-	Client   string `json:"client"`
-	Settings string `json:"settings"`
-	Price    string `json:"price"`
+	Client  string   `json:"client"`
+	Code    string   `json:"code"`
+	Price   string   `json:"price"`
+	Caveats []string `json:"caveats,omitempty"`
 }
 
 // Cost is the mean cost of one fault of any one machine or zone.

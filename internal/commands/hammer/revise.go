@@ -1,0 +1,43 @@
+package hammer
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/program"
+)
+
+// ErrUnmeasured is wrapped by the error of Revise if only a new test can answer. That error names the command.
+var ErrUnmeasured = year.ErrUnmeasured
+
+// Revise gives a saved year other values of --assume and --budget. It simulates nothing.
+func (c *Call) Revise(assume []string, budget string) error {
+	r := c.result
+	if r.Year == nil {
+		return errors.New("--assume and --budget need a test with a year, and this one has none")
+	}
+	err := r.Year.Revise(assume, budget)
+	set := func(flag, name, value string) {
+		earlier := regexp.MustCompile(fmt.Sprintf(` --%s ('\s*%[2]s[^']*'|%[2]s\S*)`, flag, regexp.QuoteMeta(name)))
+		r.Command = earlier.ReplaceAllString(r.Command, "") + " --" + flag + " " + program.Quote(value)
+	}
+	for _, text := range assume {
+		name, _, _ := strings.Cut(text, "=")
+		if a := r.Year.AssumptionOf(strings.TrimSpace(name)); a.IsUsers { // a part of it may come from the saved test
+			text = a.Fault + "=" + strconv.FormatFloat(a.Rate, 'f', -1, 32) + "/year," + duration.Flag(a.Length)
+		}
+		set("assume", strings.TrimSpace(name), text)
+	}
+	if budget != "" {
+		set("budget", "", budget)
+	}
+	if errors.Is(err, ErrUnmeasured) {
+		return fmt.Errorf("%w. This test can:\n%s", err, r.Command)
+	}
+	return err
+}

@@ -1,0 +1,66 @@
+package year
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// This file answers "what if" from the saved costs.
+
+// ErrUnmeasured means that only a new test can answer a question.
+var ErrUnmeasured = errors.New("the saved costs cannot tell")
+
+// Revise changes the assumptions as the flag --assume does, and the budget unless it is "". It then decides anew.
+func (y *Year) Revise(texts []string, budget string) error {
+	cores, texts, err := Cores(texts)
+	if err != nil {
+		return err
+	}
+	all, _, _ := Assume(nil)
+	for i, a := range all {
+		if slices.ContainsFunc(y.Assumed, func(saved Assumption) bool { return saved.Fault == a.Fault }) {
+			all[i] = y.AssumptionOf(a.Fault)
+		}
+	}
+	all, jobs, err := change(all, texts)
+	if err == nil && budget != "" {
+		y.Budget, err = ReadBudget(budget)
+	}
+	if err != nil {
+		return err
+	}
+	earlier := *y
+	y.Assumed = all
+	switch {
+	case y.IsReleased():
+		return fmt.Errorf("%w, because an earlier release has measured them", ErrUnmeasured)
+	case cores != 0 && cores != y.Cores, jobs != 0 && jobs != y.Jobs:
+		return fmt.Errorf("%w what other jobs or cores do", ErrUnmeasured)
+	}
+	for _, a := range all {
+		for _, col := range y.Columns {
+			if !y.carriesOver(col, a, earlier.AssumptionOf(a.Fault).Length) {
+				return fmt.Errorf("%w what these %s do to %s", ErrUnmeasured, a.Fault, col.Name)
+			}
+		}
+	}
+	return y.Decide()
+}
+
+// carriesOver reports whether the cost of a fault with an earlier length tells that of a new assumption. It forgets a
+// chance of two holders that depends on the length, unless the choice needs it.
+func (y *Year) carriesOver(col Column, a Assumption, earlier time.Duration) bool {
+	cost, kind := col.Cost(a.Fault), a.Kind()
+	switch {
+	case a.Rate == 0, kind == Pause, col.Unmeasured != "", col.IsReal && kind == Jump:
+		return true
+	case cost == nil:
+		return false
+	case a.Length == earlier, col.IsReal, (kind == Death || kind == Zone) && min(a.Length, earlier) > y.TTL+y.MostWork:
+		return true
+	}
+	cost.TwoHolders = nil
+	return !y.IsUnguarded && kind != Jump
+}
