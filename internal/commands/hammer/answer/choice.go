@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"lockchaos/internal/commands/hammer/year"
-	"lockchaos/internal/engine/remedy"
+	remedies "lockchaos/internal/engine/remedy"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
@@ -78,7 +78,7 @@ func (t table) onSentinels(taken year.Column) string {
 	for _, l := range t.locks {
 		isTaken := l.Name == taken.Name || withCure(t.r.Year, year.Column{Name: l.Name}).Name == taken.Name
 		if isTaken && l.DownAfter > 0 {
-			return remedy.ResetSentinels
+			return remedies.ResetSentinels
 		}
 	}
 	return ""

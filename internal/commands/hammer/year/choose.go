@@ -2,7 +2,6 @@ package year
 
 import (
 	"cmp"
-	"errors"
 	"math"
 	"slices"
 	"time"
@@ -26,14 +25,20 @@ type OtherBudget struct {
 
 // Decide adds up the costs of each column, and chooses. It simulates nothing.
 func (y *Year) Decide() (err error) {
-	for i := range y.Columns {
-		if y.Columns[i].Unmeasured == "" {
-			err = errors.Join(err, y.addUp(&y.Columns[i]))
+	paused := map[bool]Estimate{} // with a watchdog, and without
+	for i, col := range y.Columns {
+		if _, isKnown := paused[col.Renews]; !isKnown {
+			if paused[col.Renews], err = y.byPauses(col.Renews); err != nil {
+				return err
+			}
+		}
+		if col.Unmeasured == "" {
+			y.addUp(&y.Columns[i], paused[col.Renews])
 		}
 	}
 	y.Take = y.choose()
 	y.Nearest, y.NearestBudget = y.nearest(), y.nearestBudget()
-	return err
+	return nil
 }
 
 // Candidates returns the locks that were measured, and in which the test found no problem.

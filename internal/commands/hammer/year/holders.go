@@ -1,6 +1,7 @@
 package year
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"slices"
@@ -178,12 +179,13 @@ func (l *Lab) look(a *attempt, isLater bool) error {
 	if err != nil {
 		return err
 	}
-	for i, g := range r.Grants {
+	grants := slices.SortedFunc(slices.Values(r.Grants), func(a, b *facts.Grant) int { return cmp.Compare(a.Got(), b.Got()) })
+	for i, g := range grants {
 		end := releaseOf(r, g)
 		if l.mayOverrun() {
 			end = min(end, g.Got()+g.Ret().Validity)
 		}
-		if i+1 < len(r.Grants) && r.Grants[i+1].Got() < end && (g.Got() > a.at) == isLater {
+		if i+1 < len(grants) && grants[i+1].Got() < end && (g.Got() > a.at) == isLater {
 			a.broken++
 		}
 	}

@@ -271,16 +271,13 @@ func (y *Year) Minutes(col Column) float64 {
 }
 
 // addUp sets the sums of a column.
-func (y *Year) addUp(col *Column) error {
+func (y *Year) addUp(col *Column, paused Estimate) {
 	col.Costs = col.withZones()
 	for i, c := range col.Costs {
 		col.Costs[i].Without = c.at(y.AssumptionOf(c.Fault).Length)
 	}
 	col.Without, col.Overlap, col.TwoHolders, col.Paused = y.without(*col), y.overlap(*col), y.byServers(*col), 0
-	if col.TwoHolders == nil {
-		return nil
+	if col.TwoHolders != nil {
+		col.TwoHolders, col.Paused = new(sum([]Estimate{*col.TwoHolders, paused})), paused.Mean
 	}
-	paused, err := y.byPauses(col.Renews)
-	col.TwoHolders, col.Paused = new(sum([]Estimate{*col.TwoHolders, paused})), paused.Mean
-	return err
 }
