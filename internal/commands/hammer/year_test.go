@@ -65,7 +65,7 @@ func inTerminal(t *testing.T, c *Call) string {
 func TestEachLockCanBeTheAnswer(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	o := withYear(t, options(0, "pause", "single", "sentinel", "redlock"), only("deaths=2/year", "hangs=2/year", "zones=0.5/year")...)
+	o := withYear(t, options(0, "pause,restart", "single", "sentinel", "redlock"), only("deaths=2/year", "hangs=2/year", "zones=0.5/year")...)
 	o.Guards, o.Command = []string{"none", "version"}, "chaos hammer --assume deaths=2/year --budget '1 d' --seed 1"
 	c, _ := simulated(t, o, nil)
 	revised := func(budget string, assume ...string) (*Call, error) {
