@@ -48,7 +48,7 @@ func (c *Call) planYear(o Options, s tally.Settings) (*yearPlan, error) {
 	if err != nil {
 		return nil, err
 	}
-	isAsked := o.Assume != nil || s.Cores != 0 || o.Budget != ""
+	isAsked := o.Assume != nil || o.Keys != 0 || s.Cores != 0 || o.Budget != ""
 	if o.Staging != nil || o.isRandom() {
 		return nil, o.refuseYearFlags()
 	}

@@ -222,7 +222,7 @@ func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
 		for _, s := range searches {
 			const enoughHolds, enoughTries = 12, 16
 			_, holds := s.count()
-			if isRough := holds > 0 || s.isLater && s.Kind() == Upgrade; isRough && holds < enoughHolds && len(s.tries) < enoughTries && offset > 0 {
+			if isRough := holds > 0 || s.isLater && s.first == 0 && l.failover() > 0 && (s.Kind() == Upgrade || s.Kind() == Split); isRough && holds < enoughHolds && len(s.tries) < enoughTries && offset > 0 {
 				tries = append(tries, s.draw(busy, c, 2*len(s.tries), offset)...)
 			}
 		}

@@ -145,7 +145,7 @@ func (r *RealRun) measure(run *facts.Run) error {
 		return errors.New("a worker did not come back after the repair: " + m.saw(run.Faults[i].Steps[0].T-outage.Grace))
 	}
 	repair := run.Faults[0].Start.T + endOf(r.window().faults) - r.moment.at // the history began before the workers did
-	r.read(m, repair)
+	r.read(m, 0, repair)
 	seconds, _ := m.lost(repair-lastLook, repair)
 	r.Slope = min(1, seconds/min(lastLook, max(r.length, time.Second)).Seconds())
 	if r.isEarly && r.Slope > 0 {

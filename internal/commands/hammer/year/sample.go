@@ -123,6 +123,9 @@ func (l *Lab) addSample(x *role, length time.Duration, least int) []*outcome {
 	if x.first > 0 || x.Kind() == Jump { // a replica rarely matters
 		return l.draw(x, s, 1)
 	}
+	if l.Scenario.Hosts >= 3*fewWorkers { // the mean of a crowd varies less
+		least = max(1, least/2)
+	}
 	jobs := min(float64(l.Scenario.Hosts), float64(max(length, 5*time.Second))/float64(l.pace()))
 	return l.draw(x, s, min(most, max(least, int(float64(least)*meetings/4/jobs))))
 }
@@ -137,7 +140,7 @@ func (l *Lab) measure(o *outcome) error {
 		return err
 	}
 	m, repair := l.metersOf(r), endOf(w.faults)
-	tail, goesOn := o.read(m, repair)
+	tail, goesOn := o.read(m, l.failover(), repair)
 	o.needsRepair = (goesOn || tail > 0 || o.length < l.recovery()+l.failover()) && o.fault != Jump
 	if last := o.length / 4; goesOn && last > 0 {
 		seconds, _ := m.lost(repair-last, repair)
@@ -149,10 +152,10 @@ func (l *Lab) measure(o *outcome) error {
 	return nil
 }
 
-// read sets the curve. It returns the outage after the repair, and whether a job was late at the repair.
-func (o *outcome) read(m meters, repair time.Duration) (tail float64, goesOn bool) {
+// read sets the curve from the length shortest on. It returns the outage after the repair, and whether a job was late at the repair.
+func (o *outcome) read(m meters, shortest, repair time.Duration) (tail float64, goesOn bool) {
 	tail, _ = m.lost(repair, facts.Forever)
-	for length := time.Second; length < o.length && o.fault != Jump; length += length / 2 {
+	for length := max(time.Second, shortest); length < o.length && o.fault != Jump; length += length / 2 {
 		seconds, goesOn := m.lost(0, repair-o.length+length)
 		if goesOn {
 			seconds += tail
@@ -185,7 +188,7 @@ func (x *role) sampleFor(length time.Duration) *sample {
 }
 
 // otherLengths plans the tries for the lengths that the assumed one does not show: a longer one, if the repair has
-// mattered, and one that ends just before a failover.
+// mattered, and two that end before a failover.
 func (l *Lab) otherLengths(x *role) (added []*outcome) {
 	if x.first > 0 {
 		return nil
@@ -200,9 +203,10 @@ func (l *Lab) otherLengths(x *role) (added []*outcome) {
 	if first.length < long && slices.ContainsFunc(first.tries, func(o *outcome) bool { return o.needsRepair }) {
 		added = l.addSample(x, long, tries)
 	}
-	short := l.Lock.Setup.DownAfter * 9 / 10
-	if l.failover() > 0 && first.length > short && slices.Contains([]*Fault{Hang, Cut, Split}, x.Kind()) {
-		added = append(added, l.addSample(x, short, tries)...)
+	for _, short := range []time.Duration{l.Lock.Setup.DownAfter / 2, l.Lock.Setup.DownAfter * 9 / 10} {
+		if l.failover() > 0 && first.length > short && slices.Contains([]*Fault{Hang, Cut, Split}, x.Kind()) {
+			added = append(added, l.addSample(x, short, 2)...)
+		}
 	}
 	return added
 }
