@@ -79,9 +79,9 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 		budget       string
 		assume, says []string
 	}{
-		{"", nil, []string{"Take Sentinel:", "For 99.98 %, take one Redis.", "If a zone is down for about 4", "SENTINEL RESET", "MaxRetries: -1", "docs/redsync.md"}},
+		{"", nil, []string{"Take Sentinel:", "For 99.98 %, or if a zone is down for about 4", "SENTINEL RESET", "MaxRetries: -1", "docs/redsync.md"}},
 		{"", []string{"zones=0"}, []string{"Take one Redis: its minutes of outage, 31 a year, fit a budget of 53 (99.99 %).", "takes about 26 min or more to replace, take Sentinel."}},
-		{"99.9%", []string{"deaths=1h"}, []string{"Take one Redis: its minutes of outage, 180 a year", "hammer --seed 1 --assume deaths=2/year,1h --budget 99.9%"}},
+		{"99.9%", []string{"deaths=1h"}, []string{"Take one Redis: its minutes of outage, 180 a year", "hammer --seed 1 --assume 'deaths=2/year,1h' --budget 99.9%"}},
 		{"", []string{"pauses=1/day,1m"}, []string{"of them, pauses 36 36 36", "each worker has 370 pauses"}},
 		{"3.5m", nil, []string{"Take Sentinel with our settings:", "SENTINEL RESET"}},
 		{"1m", nil, []string{"Take Redlock (5) with our recipe:"}},
@@ -96,7 +96,7 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 		}
 	}
 	for assume, flag := range map[string]string{"cuts=1/year": "cuts=1/year,1m", "jobs=5/s": "jobs=5/s", "cores=2": "cores=2"} {
-		if _, err := revised("", assume); !errors.Is(err, ErrUnmeasured) || !strings.HasSuffix(err.Error(), "--seed 1 --assume "+flag) {
+		if _, err := revised("", assume); !errors.Is(err, ErrUnmeasured) || !strings.HasSuffix(err.Error(), "--seed 1 --assume '"+flag+"'") {
 			t.Errorf("%s: %v", assume, err)
 		}
 	}

@@ -45,11 +45,11 @@ func (t table) choice() string {
 	if y.Take == "" {
 		best := slices.MinFunc(y.Candidates(), func(a, b year.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
 		return joined(fmt.Sprintf("No measured lock keeps its minutes %s within a budget of %s a year. The nearest is %s, with %s.",
-			t.lostAs(), budget, best.Name, minutesOf(best)), among, nearestBudget(y), nearest(y), guard)
+			t.lostAs(), budget, best.Name, minutesOf(best)), among, whatChanges(y), guard)
 	}
 	taken := y.Find(y.Take)
 	return joined(fmt.Sprintf("Take %s: its minutes %s, %s a year, fit a budget of %s.", y.Take, t.lostAs(), minutesOf(taken), budget),
-		onTwoHolders(y, taken), among, nearestBudget(y), nearest(y), t.onSentinels(taken), guard)
+		onTwoHolders(y, taken), among, whatChanges(y), t.onSentinels(taken), guard)
 }
 
 func leftOut(y *year.Year) (names []string) {
@@ -91,11 +91,19 @@ func then(take string) string {
 	return "take " + take
 }
 
-func nearestBudget(y *year.Year) string {
-	if y.NearestBudget == nil {
-		return ""
+// whatChanges names the nearest budget and the nearest assumption, in one sentence if both lead to the same lock.
+func whatChanges(y *year.Year) string {
+	b, c, onBudget := y.NearestBudget, y.Nearest, ""
+	if b != nil {
+		onBudget = "For " + percentOf(b.Budget) + ", " + then(b.Take) + "."
 	}
-	return "For " + percentOf(y.NearestBudget.Budget) + ", " + then(y.NearestBudget.Take) + "."
+	switch {
+	case c == nil:
+		return joined(onBudget, "No single assumption changes the choice.")
+	case b != nil && b.Take == c.Take:
+		return "For " + percentOf(b.Budget) + ", or if " + condition(c) + ", " + then(c.Take) + "."
+	}
+	return joined(onBudget, "If "+condition(c)+", "+then(c.Take)+".")
 }
 
 // span rounds a time for a sentence, as in "4.5 min" or "25 min".
@@ -109,18 +117,14 @@ func span(d time.Duration) string {
 	return duration.Long(d)
 }
 
-// nearest says "about", because the cost of that length lies between simulated ones.
-func nearest(y *year.Year) string {
-	c := y.Nearest
-	if c == nil {
-		return "No single assumption changes that."
-	}
+// condition says "about", because the cost of a length lies between simulated ones.
+func condition(c *year.Change) string {
 	beyond := " or less"
 	if c.IsMore {
 		beyond = " or more"
 	}
 	if c.IsLength {
-		return "If " + fmt.Sprintf(c.Kind().Lasts, "about "+span(c.Length)+beyond) + ", " + then(c.Take) + "."
+		return fmt.Sprintf(c.Kind().Lasts, "about "+span(c.Length)+beyond)
 	}
-	return "If each " + c.Kind().Of() + " has about " + c.Kind().Count(rough(c.Rate)) + " a year" + beyond + ", " + then(c.Take) + "."
+	return "each " + c.Kind().Of() + " has about " + c.Kind().Count(rough(c.Rate)) + " a year" + beyond
 }

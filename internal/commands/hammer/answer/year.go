@@ -169,7 +169,7 @@ func (t table) yearTable() []document.Block {
 func (t table) yearTerms() (all []document.Block) {
 	y := t.r.Year
 	if hasCosts(y) {
-		all = slices.Concat(aside(joined(yearSettings(y), assumed(y))), document.Paragraphs(document.Usual, cures(y, false)...))
+		all = slices.Concat(aside(joined(yearSettings(y), assumed(y))), document.Paragraphs(document.Usual, joined(cures(y, false)...)))
 	}
 	for _, col := range cmp.Or(y, &year.Year{}).Columns {
 		if col.Unmeasured != "" {
@@ -256,7 +256,7 @@ func yearSettings(y *year.Year) string {
 
 func withLength(a year.Assumption) string {
 	length := duration.Exact(a.Length)
-	if a.Length > 2*time.Hour && a.Length%time.Hour == 0 {
+	if a.Length >= time.Hour && a.Length%time.Hour == 0 {
 		length = fmt.Sprintf("%d h", a.Length/time.Hour)
 	}
 	return a.Kind().Count(rough(a.Rate)) + " (" + length + ")"

@@ -37,12 +37,12 @@ func (y *Year) Revise(texts []string, budget string) error {
 	case y.IsReleased():
 		return fmt.Errorf("%w, because an earlier release has measured them", ErrUnmeasured)
 	case cores != 0 && cores != y.Cores, jobs != 0 && jobs != y.Jobs:
-		return fmt.Errorf("%w what other jobs or cores do", ErrUnmeasured)
+		return fmt.Errorf("%w what another rate of jobs or other cores would cost", ErrUnmeasured)
 	}
 	for _, a := range all {
 		for _, col := range y.Columns {
 			if !y.carriesOver(col, a, earlier.AssumptionOf(a.Fault).Length) {
-				return fmt.Errorf("%w what these %s do to %s", ErrUnmeasured, a.Fault, col.Name)
+				return fmt.Errorf("%w what these %s would cost with %s", ErrUnmeasured, a.Fault, col.Name)
 			}
 		}
 	}
