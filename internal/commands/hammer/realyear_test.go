@@ -128,6 +128,18 @@ func TestAWorkerThatNeverComesBackLeavesNoYear(t *testing.T) {
 	}
 }
 
+func TestALateFailoverBlamesNoClient(t *testing.T) {
+	o, runs := withYear(t, options(0, "none", "sentinel"), only("deaths=1/year", "cores=2")...), 0
+	col := byRealPlan(t, o, func(s *scenario.Scenario) {
+		if runs++; runs == 1 {
+			s.Nodes.DownAfter *= 10
+		}
+	})
+	if col.Repeated != 1 || col.Saw != "" || col.Without.Mean > 2 {
+		t.Errorf("%+v", col)
+	}
+}
+
 func TestEachServiceHasValidRunsForItsYear(t *testing.T) {
 	for lock, runs := range map[string]int{
 		"etcd": 12, "postgres": 12, "postgres:standby=false": 6, "nats": 18, "go-zookeeper": 18,
@@ -179,6 +191,9 @@ func TestRealServersAndTheSimulationAgreeOnAYear(t *testing.T) {
 	for i, col := range cols {
 		got, want := c.year.Minutes(*col), c.year.Minutes(simulated.Columns[i])
 		t.Logf("%s: %.1f minutes on real servers, %.1f in the simulation %s", col.Name, got, want, col.Unmeasured)
+		for _, cost := range col.Costs {
+			t.Logf("  %s: %v, then %.2f; %s", cost.Fault, cost.Curve[len(cost.Curve)-1], cost.Slope, col.Saw)
+		}
 		if math.Abs(got/want-1) > 0.25 {
 			t.Fail()
 		}

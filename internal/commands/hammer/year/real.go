@@ -136,7 +136,20 @@ func (r *RealRun) play() (*facts.Run, error) {
 	if struck := run.Faults[0].Start; struck == nil || len(run.Grants) == 0 || run.Grants[0].Got() > struck.T {
 		return nil, errors.New("no worker had got the lock before the fault")
 	}
+	if r.lacksFailover(run) {
+		return nil, errors.New("the servers did not replace their master in time")
+	}
 	return run, errors.Join(unproved(run)...)
+}
+
+// lacksFailover reports whether a long fault of the master has left the clients less than half of their time. Sentinels
+// that split their votes try again only after minutes, and a single run would blame the client for that.
+func (r *RealRun) lacksFailover(run *facts.Run) bool {
+	sys, struck := r.lab.Lock.System, run.Faults[0].Start.T
+	isDue := r.machine == 0 && r.length == r.lab.longestRealFault() && r.fault != Upgrade && (sys.Sentinels > 0 || r.lab.Lock.HasStandby())
+	return isDue && !slices.ContainsFunc(run.History.Events, func(e history.Event) bool {
+		return e.Kind == history.Master && struck < e.T && e.T < struck+r.length-afterFailover/2
+	})
 }
 
 func (r *RealRun) measure(run *facts.Run) error {
