@@ -29,7 +29,7 @@ type manager struct {
 	heard    func(by, master string)
 }
 
-// probeInterval is the time between two probes of the primary. Each costs it a new process.
+// probeInterval is the least time between two probes of the primary. Each costs it a new process.
 const probeInterval = 125 * time.Millisecond
 
 // join lets the standby follow the primary. Both began as copies of one template, so it needs no base backup.
@@ -83,7 +83,7 @@ func (m *manager) watch(ctx context.Context) {
 // replace waits until the primary has been silent for too long, and reports whether it has promoted the standby then.
 func (m *manager) replace(ctx context.Context) bool {
 	answered := time.Now()
-	err := process.PollEvery(ctx, probeInterval, func() (bool, error) {
+	err := process.PollEvery(ctx, max(probeInterval, m.downAfter/30), func() (bool, error) {
 		if m.reachesPrimary(ctx) {
 			answered = time.Now()
 		}

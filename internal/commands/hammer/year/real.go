@@ -23,7 +23,7 @@ const RealWorkers = 3
 
 const (
 	// connecting is the time for the first jobs of a worker.
-	connecting = 5 * time.Second
+	connecting = 10 * time.Second
 	// afterFailover is how long the workers get to follow a failover. A job that is late in the lastLook after that
 	// shows a worker that is still away.
 	afterFailover, lastLook = 2 * time.Minute, 10 * time.Second
