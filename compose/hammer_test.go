@@ -22,9 +22,9 @@ func TestHammerOnLoopback(t *testing.T) {
 	said := string(l.run(l.command(runner, runner.Command)))
 	t.Log(said)
 	for _, want := range []string{
-		"Remote servers", "one Redis Redlock (5)", "the holder is paused broke 2 of 2 broke 2 of 2", "its write arrives late broke 2 of 2 broke 2 of 2",
-		"the holder dies held", "disk lost holder has all servers broke 2 of 2", "holder has a bare majority n/a", "clock jumps holder has all servers broke 2 of 2",
-		"a server dies down", "a server hangs down down", "These servers cannot run Sentinel",
+		"Remote servers", "one Redis Redlock (5)", "the holder is paused two holders two holders", "its write arrives late two holders two holders",
+		"the holder dies ok", "restarts empty two holders two holders *", "clock jumps two holders two holders *",
+		"a machine dies down", "a server hangs down down", "These servers cannot run Sentinel",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(said), " "), want) {
 			t.Errorf("the answer lacks %q", want)
@@ -80,7 +80,7 @@ func TestTheRunnerProposesCommandsOfTheScript(t *testing.T) {
 	runner := l.startAgents(stack("hammer", "--on remote --locks single:hardened --guard none --faults restart --for 5s"))
 	said := string(l.run(l.command(runner, runner.Command)))
 	const repeat = "repeat: compose/run.sh hammer --faults restart --for 5s --guard none --locks single:hardened --seed 1\n"
-	if !strings.Contains(said, repeat) || !strings.Contains(said, "a server restarts, disk lost") {
+	if !strings.Contains(said, repeat) || !strings.Contains(said, "a server restarts empty") {
 		t.Errorf("the answer lacks its fault, or %q:\n%s", repeat, said)
 	}
 	runner = stack("report", "latest", "CHAOS_SERVERS=").Services["chaos"]

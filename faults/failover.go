@@ -26,7 +26,7 @@ var failover = Kind{
 	Name: "failover", Noun: "a failover",
 	Effects: []string{history.ReplacesMaster},
 	About:   "makes a replica the master (how: kill, command, drain, handover or isolate); at the end the old master returns as a replica. Behind one address: dropped, demoted, silent or two-primaries",
-	Hosts:   true, NoHostsByDefault: true, Heals: true, Failovers: true, Keys: []string{"how", "silent"},
+	Hosts:   true, NoHostsByDefault: true, Heals: true, Failovers: true, Keys: []string{"how", "silent", "await_promotion"},
 	check:   checkFailover,
 	Changes: "role",
 	make:    newFailover,
@@ -39,6 +39,8 @@ func checkFailover(s Spec) error {
 		return &KeyError{"how", fmt.Sprintf("%q%s", s.How, nearest.Instead(s.How, ways))}
 	case s.Silent && s.How != howKill && s.How != howIsolate:
 		return &KeyError{"silent", fmt.Sprintf("how: %s is neither a death nor a cut: remove silent, or use how: kill or isolate", s.How)}
+	case s.AwaitPromotion && s.How != howCommand:
+		return &KeyError{"await_promotion", fmt.Sprintf("it needs how: command, not %s", s.How)}
 	case len(s.Hosts) > 0 && s.How != howIsolate && !s.MovesAddress():
 		return &KeyError{"hosts", fmt.Sprintf("hosts are the hosts that stay with an isolated master: remove them, or use how: isolate instead of %s", s.How)}
 	}
@@ -113,9 +115,15 @@ func (f *failedOver) holds() []property {
 const commandTimeout = 5 * time.Second
 
 func (f *failedOver) awaitNewMaster(ctx context.Context, g group) (string, error) {
+	await := func(ctx context.Context) (string, error) {
+		if f.spec.AwaitPromotion {
+			return g.awaitPromotion(ctx, f.spec.otherServers(f.oldMaster))
+		}
+		return g.AwaitFailover(ctx, f.oldMaster)
+	}
 	for f.spec.How == howCommand || f.spec.How == howDrain {
 		once, cancel := context.WithTimeout(ctx, commandTimeout)
-		proof, err := g.AwaitFailover(once, f.oldMaster)
+		proof, err := await(once)
 		cancel()
 		if err == nil || ctx.Err() != nil {
 			return proof, err
@@ -124,7 +132,7 @@ func (f *failedOver) awaitNewMaster(ctx context.Context, g group) (string, error
 			return "", err
 		}
 	}
-	return g.AwaitFailover(ctx, f.oldMaster)
+	return await(ctx)
 }
 
 // Targets returns the master at the start of the fault. The hosts of the Spec stay with this

@@ -88,7 +88,7 @@ type Spec struct {
 	// holder", as in "after holder read".
 	After locks.Duration `yaml:"after,omitempty"`
 	// How long the holder keeps working after the trigger. It works at least until the fault has started. `from` must
-	// begin with "after holder".
+	// begin with "after holder", or be a moment before an acquire or a release. Then the next holder works that long.
 	Work locks.Duration `yaml:"work,omitempty"`
 	// When the fault ends.
 	Until Trigger `yaml:"until,omitempty"`
@@ -110,6 +110,9 @@ type Spec struct {
 	// With pause-host and a time in `from`: the fault starts just before the worker's next write. If none comes within
 	// this time, it starts anyway.
 	AwaitWrite locks.Duration `yaml:"await_write,omitempty"`
+	// With Sentinels, for pause-node or a failover with `how: command`: the start of the fault is over as soon as a
+	// replica is promoted. The old master and the clients do not know of that yet.
+	AwaitPromotion bool `yaml:"await_promotion,omitempty"`
 	// With kill-host: a new process takes the place of the worker, and knows what the old one has written.
 	Replace bool `yaml:"replace,omitempty"`
 

@@ -112,6 +112,21 @@ func (s *Schedule) startLater(f *scheduledFault) {
 	}
 }
 
+// meetNextHolder gives the key work to the first host that reads after the start of a fault, if that began before a
+// step of a named host.
+func (s *Schedule) meetNextHolder(p Point) {
+	if p.Do != history.Read || p.Before {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, f := range s.atPoints {
+		if f.spec.Work > 0 && f.begun && !f.claimed {
+			f.claimed, f.metAt, s.working[p.Host] = true, time.Now(), f
+		}
+	}
+}
+
 // awaitWork delays the step of a holder whose fault has the key work. A watchdog goes on meanwhile.
 func (s *Schedule) awaitWork(ctx context.Context, p Point) error {
 	if p.Do == history.Extend {

@@ -113,7 +113,7 @@ func (s *Schedule) start(f *scheduledFault) {
 	}
 	s.log.Add(f.step(history.FaultStart, ""))
 	limit := actionLimit
-	if f.kind.Failovers { // Sentinels with a long down-after need more time
+	if f.kind.Failovers || f.spec.AwaitPromotion { // Sentinels with a long down-after need more time
 		limit = max(limit, f.spec.Most.D()) + s.recovery
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, limit)

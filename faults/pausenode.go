@@ -9,21 +9,26 @@ import (
 var pauseNode = Kind{
 	Name: "pause-node", Noun: "a hung server", About: "stops a lock server with SIGSTOP: connections stay open, nobody answers",
 	Effects: []string{history.StopsNode},
-	Nodes:   true, Heals: true,
+	Nodes:   true, Heals: true, Keys: []string{"await_promotion"},
 	Changes: "process",
 	holds:   stopChanges,
-	make:    func(c Controls, s Spec, _ string) Fault { return &pausedNode{c, s.Nodes} },
+	make:    func(c Controls, s Spec, _ string) Fault { return &pausedNode{c, s} },
 }
 
 type pausedNode struct {
-	c     Controls
-	nodes []string
+	c    Controls
+	spec Spec
 }
 
 func (f *pausedNode) Start(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) { return f.c.PauseNode(ctx, n) })
+	paused, err := each(f.spec.Nodes, func(n string) (string, error) { return f.c.PauseNode(ctx, n) })
+	if err != nil || !f.spec.AwaitPromotion {
+		return paused, err
+	}
+	promoted, err := group{Controls: f.c}.awaitPromotion(ctx, f.spec.otherServers(f.spec.Nodes...))
+	return paused + "; " + promoted, err
 }
 
 func (f *pausedNode) Heal(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) { return f.c.ResumeNode(ctx, n) })
+	return each(f.spec.Nodes, func(n string) (string, error) { return f.c.ResumeNode(ctx, n) })
 }

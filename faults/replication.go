@@ -2,7 +2,9 @@ package faults
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -82,6 +84,25 @@ func poll(ctx context.Context, query func() error) error {
 			return fmt.Errorf("%w: %w", err, ctx.Err())
 		}
 	}
+}
+
+// otherServers returns the nodes that are neither Sentinels nor listed.
+func (s Spec) otherServers(listed ...string) []string {
+	return slices.DeleteFunc(slices.Clone(s.members.nodes), func(n string) bool { return isSentinel(n) || slices.Contains(listed, n) })
+}
+
+// awaitPromotion waits until one of some replicas is a master. The Sentinels learn that later.
+func (g group) awaitPromotion(ctx context.Context, replicas []string) (proof string, err error) {
+	err = poll(ctx, func() error {
+		for _, node := range replicas {
+			if r, err := g.replication(ctx, node); err == nil && !r.replica {
+				proof = fmt.Sprintf("%s is a %s", node, r)
+				return nil
+			}
+		}
+		return errors.New("no replica was promoted")
+	})
+	return proof, err
 }
 
 // awaitReplica waits until a node is a replica of the master and has received all that the master

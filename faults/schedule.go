@@ -253,6 +253,7 @@ func (s *Schedule) Reach(ctx context.Context, host string, do history.Do, before
 		}
 	}
 	s.healAtHolder(p)
+	s.meetNextHolder(p)
 	for _, f := range s.claim(p) {
 		if f.spec.After == 0 {
 			s.start(f)

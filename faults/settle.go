@@ -34,6 +34,11 @@ func (s *Schedule) settle(f *scheduledFault, ended string) (string, error) {
 	}
 	ctx, cancel := context.WithTimeout(s.ctx, f.spec.Most.D()+s.recovery)
 	defer cancel()
+	if f.spec.AwaitPromotion && !f.failed { // until then, the Sentinels name the old master
+		if _, err := g.AwaitFailover(ctx, f.targets()[0]); err != nil {
+			return "", err
+		}
+	}
 	proof, err := each(s.lockNodes, func(n string) (string, error) { return g.awaitReplica(ctx, n) })
 	return strings.TrimPrefix(ended+"; "+proof, "; "), err
 }

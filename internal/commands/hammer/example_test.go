@@ -104,7 +104,7 @@ func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 		"gives no reason to trust one Redis":        func(row *tally.Row) { row.Gap = long },
 		"version number untested untested untested": func(row *tally.Row) { row.Wrong, row.Data = nil, oracle.AnswerUnknown },
 		"the holder is paused untested":             func(row *tally.Row) { row.Tries = nil },
-		"with the lock alone by luck by luck":       func(row *tally.Row) { row.Wrong, row.WrongWrites, row.Data = nil, 0, oracle.AnswerOK },
+		"with the lock alone 0, by luck 0, by luck": func(row *tally.Row) { row.Wrong, row.Lost, row.WrongWrites, row.Data = nil, 0, 0, oracle.AnswerOK },
 		"lock 3: Redlock (5) many words":            func(row *tally.Row) { row.Lock += " " + long.Words[:50] },
 	} {
 		c := saved(t)
@@ -198,7 +198,7 @@ func TestADamagedFileIsRefused(t *testing.T) {
 func TestNoFormatHidesAnOutage(t *testing.T) {
 	c := saved(t)
 	for _, format := range []string{"terminal", "comment", "markdown", "html"} {
-		if text := plainWords(t, c, format); !regexp.MustCompile(`a server dies\W+(one Redis )?down`).MatchString(text) {
+		if text := plainWords(t, c, format); !regexp.MustCompile(`a machine dies\W+(one Redis )?down`).MatchString(text) {
 			t.Errorf("in the %s, one dead Redis is not down:\n%.3000s", format, text)
 		}
 	}
@@ -207,7 +207,7 @@ func TestNoFormatHidesAnOutage(t *testing.T) {
 			row.Tries[i].Work = tally.Down
 		}
 	}
-	if text := plainWords(t, c, "terminal"); !strings.Contains(text, "replicas lag n/a down") {
+	if text := plainWords(t, c, "terminal"); !strings.Contains(text, "The work was down, too.") {
 		t.Errorf("a longer lease hides an outage:\n%s", text)
 	}
 }

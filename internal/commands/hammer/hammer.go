@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/internal/commands/hammer/answer"
@@ -56,8 +57,8 @@ type Call struct {
 	machine     capacity
 	jobs        int // as in Options
 	saveFailure saveFailure
-	// namesFaults is set if the user has chosen the kinds of fault.
-	namesFaults bool
+	// named has the kinds of fault that the user has chosen.
+	named []string
 	// isOneCycle is set if the call has one shared round, however long. It keeps all its runs.
 	isOneCycle bool
 	played     int // rounds so far, including those for the faults of a stuck run
@@ -83,9 +84,13 @@ func Plan(o Options) (*Call, error) {
 	if c.locks, err = o.locks(&s); err != nil {
 		return nil, err
 	}
-	c.namesFaults = !slices.Equal(o.Faults, Defaults().Faults)
+	if !slices.Equal(o.Faults, Defaults().Faults) {
+		c.named = o.Faults
+	}
+	namesMinority := slices.Contains(c.named, plan.MinorityRestart.Name) || slices.Contains(c.named, plan.MinorityClock.Name)
 	for _, l := range c.locks {
-		l.skipsMinority = l.System.Replicas > 0 && !c.namesFaults
+		l.skipsMinority = l.System.Replicas > 0 && !namesMinority
+		l.hasOwnTimeouts = o.TTL != 0 || o.DownAfter != 0 || l.Theirs != nil || strings.Contains(l.Text, "down_after=")
 	}
 	accepted, err := o.accepted()
 	if err != nil {

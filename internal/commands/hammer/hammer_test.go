@@ -170,15 +170,21 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 	})
 	plain.check(t, c, dir)
 	for kind, want := range map[string]string{ // split votes and late acquires can block a lock for a moment
-		"pause": "broke broke broke", "late-write": "broke broke broke", "holder-crash": "back back back", "restart": "broke broke held",
-		"minority-restart": "- - broke", "clock-jump": "broke broke held", "minority-clock": "- - broke", "crash": "down back (held|back|slow)",
-		"lagging-crash": "- broke -", "server-pause": "down back down", "partition": "partly-down broke down",
+		"pause": "broke broke broke", "late-write": "broke broke broke", "holder-crash": "held held held", "restart": "broke broke held",
+		"minority-restart": "- - broke", "clock-jump": "broke broke held", "minority-clock": "- - broke", "crash": "down back down",
+		"lagging-crash": "- broke -", "server-pause": "down back down", "waking-master": "- broke -", "partition": "down broke down",
+		"planned-failover": "- broke -", "late-command": "held held broke",
 	} {
 		if got := worstOf(c, kind); !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("%s: %s, expected %s", kind, got, want)
 		}
 	}
-	expect(t, c, results.ExitExpected, "the holder is paused broke 6 of 6", "with a fencing token yes, stuck yes, stuck yes with a version number yes yes yes",
+	expect(t, c, results.ExitExpected, "the holder dies ok ok ok a server restarts empty two holders two holders two holders *",
+		"a machine dies down recovers down † and its replicas lag n/a two holders ‡ n/a a server hangs down two holders down †",
+		"a lock command arrives late ok ok two holders †", "with a fencing token 0, stuck 0, stuck 0 with a version number 0 0 0",
+		"* Only if the holder has just three of five servers. † With stock redsync.", "‡ Only if the lease outlasts the failover. Seen at 4 s.",
+		fmt.Sprintf("Updates lost with the lock alone %d of %d", c.result.Rows[0].Lost, c.result.Rows[0].Added),
+		"Porcupine confirms two holders with each lock: DIR/porcupine.html",
 		"Guard the data with a version number that each write checks.", "redsync waits for every server")
 	var order []string
 	for _, row := range c.result.Rows[:6] {
@@ -216,7 +222,7 @@ func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
 			}
 		}}
 	})
-	expect(t, c, results.ExitExpected, "the network splits broke 2 of 2", "Two masters gave the lock at once")
+	expect(t, c, results.ExitExpected, "the network splits two holders", "Two masters gave the lock at once")
 	if masters := strings.Count(roles, "role:master"); masters != 1 {
 		t.Errorf("the run ended with %d masters", masters)
 	}
@@ -229,7 +235,7 @@ func TestAHardenedServerRestartsEmptyAfterTheLease(t *testing.T) {
 	o.Seed = 2 // with some seeds, an acquire waits out the restart, and leaves its key for a further lease
 	o.Guards = []string{"none"}
 	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "a server restarts, disk lost back in ", " s broke 1 of 1")
+	expect(t, c, results.ExitExpected, "a server restarts empty back in ", " s two holders")
 }
 
 // A folder in the place of the page stands for a full disk.
@@ -253,7 +259,7 @@ func TestACallThatCannotSaveHasNoAnswer(t *testing.T) {
 func TestNothingIsLostWithoutFaults(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, options(2*time.Second, "none", "single"), nil)
-	expect(t, c, results.ExitExpected, "both leases were valid never", "with the lock alone yes", "one worker at a time had the lock", "No fault was injected", "add --work 0s --rest 0s")
+	expect(t, c, results.ExitExpected, "both leases were valid never", "with the lock alone 0 ", "one worker at a time had the lock", "No fault was injected", "add --work 0s --rest 0s")
 }
 
 // forgetful loses the lock once, in a hold and without any fault.
@@ -310,7 +316,7 @@ func TestASlowMachineLeavesATryUntested(t *testing.T) {
 	o := options(3*time.Second, "restart", "single")
 	o.Guards = []string{"none"}
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowRestarts{c} })
-	expect(t, c, results.ExitInconclusive, "disk lost untested", "this machine was so slow")
+	expect(t, c, results.ExitInconclusive, "restarts empty untested", "this machine was so slow")
 	if rates := c.Describe().Rates; len(rates) != 1 || rates[0].Faults != 0 {
 		t.Errorf("a later night would be compared with %+v", rates)
 	}
@@ -446,7 +452,7 @@ func TestAFaultWithoutEffectIsNotCounted(t *testing.T) {
 	c, _ := simulated(t, options(7*time.Second, "pause,clock-jump", "single"), func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
 		return stillClocks{c}
 	})
-	expect(t, c, results.ExitInconclusive, "the holder is paused broke 3 of 3 a server's clock jumps untested", "the fault had no proven effect")
+	expect(t, c, results.ExitInconclusive, "the holder is paused two holders a server's clock jumps untested", "the fault had no proven effect")
 }
 
 type staysDown struct{ *sim.Cluster }
@@ -455,10 +461,10 @@ func (staysDown) StartNode(context.Context, string) (string, error) { return "st
 
 func TestAStuckLockFails(t *testing.T) {
 	t.Parallel()
-	o := options(16*time.Second, "crash,clock-jump", "single")
+	o := options(18*time.Second, "crash,clock-jump", "single")
 	o.Guards = []string{"none"}
 	c, dir := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return staysDown{c} })
-	expect(t, c, results.ExitAvailability, "a server's clock jumps broke", "a server dies stuck", "the lock stayed stuck: nobody could work after a dead server")
+	expect(t, c, results.ExitAvailability, "a server's clock jumps two holders", "a machine dies stuck", "the lock stayed stuck: nobody could work after a dead server")
 	recounted(t, c, dir, func(h *history.History) {
 		last := &h.Events[slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Fault != nil && e.Fault.ID == history.Deadline })-1]
 		*last = history.Event{Seq: last.Seq, T: last.T, Kind: history.Stall, Host: "w1", Value: int64(10 * time.Second)}
@@ -497,16 +503,16 @@ func TestOtherWorkloadsMeetEachFault(t *testing.T) {
 		o := options(9*time.Second, "pause,late-write,restart", "single")
 		o.Workload = workload
 		c, _ := simulated(t, o, nil)
-		expect(t, c, results.ExitExpected, "is paused broke 3 of 3 its write arrives late broke 3 of 3", "disk lost broke 3 of 3", "First damage:", damage, "Guard the data with")
+		expect(t, c, results.ExitExpected, "is paused two holders its write arrives late two holders", "restarts empty two holders", "Wrong writes", "First damage:", damage, "Guard the data with")
 	}
 }
 
 func TestALockWithoutTokensGetsAVersion(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, options(4*time.Second, "pause,crash", "redsync-single"), nil)
-	expect(t, c, results.ExitInconclusive, "a fault that you named never ran", "Use --for 14s.")
-	long, _ := simulated(t, options(14*time.Second, "pause,crash", "redsync-single"), nil)
-	expect(t, long, results.ExitExpected, "a server dies")
+	expect(t, c, results.ExitInconclusive, "a fault that you named never ran", "Use --for 18s.")
+	long, _ := simulated(t, options(18*time.Second, "pause,crash", "redsync-single"), nil)
+	expect(t, long, results.ExitExpected, "a machine dies")
 	if row := c.result.Rows[1]; row.Guard != "version" || row.Label != "version" || row.Refused != 1 || row.Lost != 0 {
 		t.Errorf("%s", said(t, c))
 	}
@@ -524,7 +530,7 @@ func TestAFaultThatOneLockCannotGetIsLeftOutForAll(t *testing.T) {
 		t.Fatal(err)
 	}
 	var want []tally.Skip
-	for _, kind := range []string{"restart", "minority-restart", "clock-jump", "minority-clock"} {
+	for _, kind := range []string{"restart", "clock-jump", "minority-restart", "minority-clock"} {
 		want = append(want, tally.Skip{Kind: kind, Why: "chaos does not have this fault for nats"})
 	}
 	if !reflect.DeepEqual(c.result.Skipped, want) || slices.Contains(c.kinds, plan.Restart) {
@@ -541,13 +547,16 @@ func TestPostgresGetsNewServersAfterEachFailover(t *testing.T) {
 	}
 	faults := 0
 	for r := range c.rounds {
+		if r.alone() != nil {
+			continue
+		}
 		faults += len(r.faults)
 		i := slices.IndexFunc(r.faults, func(f plan.Fault) bool { return f.Kind.Replaces })
 		if i >= 0 && i < len(r.faults)-1 || r.faults[0].At <= 0 || r.faults[0].At > 2*time.Second {
 			t.Errorf("round %d has %+v", r.number, r.faults)
 		}
 	}
-	if faults != 2*len(c.kinds)+2 { // a restart and a clock jump also get a watched try
+	if faults != 2*len(c.sharing())+2 { // a restart and a clock jump also get a watched try
 		t.Errorf("%d faults of %d kinds", faults, len(c.kinds))
 	}
 }

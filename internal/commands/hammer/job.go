@@ -57,11 +57,11 @@ func (l *lock) knowsOutage(k *plan.Kind) bool {
 }
 
 // hadBadLuck reports whether a kind is untested for a reason that another try may not have. Its holder had more than a
-// bare majority, or all rivals were still at work that had outlasted their lease.
+// bare majority or came too late for the old master, or all rivals were still at work that had outlasted their lease.
 func (j *job) hadBadLuck(k *plan.Kind, s tally.Settings) bool {
 	tries := (&tally.Lock{Rows: j.lock.rows}).Cell(k)
 	missed := tries.Where(func(t tally.Try) bool {
-		return t.Reason == tally.NotBare || t.Reason == tally.NoRival && s.MostWork > s.TTL
+		return t.Reason == tally.NotBare || t.Reason == tally.MissedMoment || t.Reason == tally.NoRival && s.MostWork > s.TTL
 	})
 	return len(missed) > 0 && tries.Worst() == tally.Untested
 }

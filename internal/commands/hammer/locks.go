@@ -27,9 +27,11 @@ type lock struct {
 	rows     []*tally.Row
 	changed  string // the defaults of its library that its adapter has changed
 	isUnseen bool   // we cannot see it on its servers, so it gets no fault
-	// skipsMinority is set for a master with replicas, unless the user has chosen the faults. It grants alone, so its
+	// skipsMinority is set for a master with replicas, unless the user has named such a fault. It grants alone, so its
 	// holder has no bare majority.
 	skipsMinority bool
+	// hasOwnTimeouts is set if the user has chosen them. Only then does a cell say how long an outage lasts.
+	hasOwnTimeouts bool
 }
 
 func parseLocks(texts []string, servers column.Settings) (all []*lock, err error) {
@@ -53,6 +55,10 @@ func (l *lock) target() plan.Target {
 	on.IsRedis = isRedis
 	on.HasPeers = on.FailsOver && !sys.OneAddress && !l.IsPostgres()
 	on.HasOperator = on.HasSentinel || sys.Elects
+	on.PausesWrites = l.Setup.PauseWrites
+	if !l.External() { // go-redis always leaves a dead Sentinel, but later than a test with our short timeouts can wait
+		on.SparesSentinel, on.Leaves = !l.hasOwnTimeouts, leavesSentinel
+	}
 	on.HasVotes = sys.Quorum() > 1
 	on.EndsWithConnection = l.IsPostgres()
 	if a := l.Setup.Address; a != nil {
@@ -65,7 +71,11 @@ func (l *lock) target() plan.Target {
 	return on
 }
 
-const election = 2 * time.Second
+const (
+	election = 2 * time.Second
+	// leavesSentinel outlasts the dials and retries of go-redis at a dead Sentinel.
+	leavesSentinel = 150 * time.Second
+)
 
 // failoverOf returns how long a lock needs to replace a server.
 func failoverOf(l *lock) time.Duration {
@@ -94,6 +104,7 @@ func timesOf(all []*lock, s tally.Settings) plan.Times {
 
 func (c *Call) setupOf(l *lock) tally.Setup {
 	s := tally.Setup{Machines: l.Machines, Client: l.Client, Settings: l.SettingsTaken(), AgainstSilence: againstSilence(l)}
+	s.HasOwnTimeouts = l.hasOwnTimeouts
 	s.OurClient = !l.External() && (l.System.OneAddress || c.staging != nil)
 	s.Changed = l.changed
 	s.Lags, s.AddressGap = l.target().Lags, l.target().Gap

@@ -65,7 +65,7 @@ func Defaults() Options {
 		Work: "50ms", Rest: 100 * time.Millisecond, Workers: 5, Seed: runner.DefaultSeed,
 	}
 	for _, k := range plan.Kinds() {
-		if k.Default {
+		if k.Default && k.Of == nil {
 			o.Faults = append(o.Faults, k.Name)
 		}
 	}
@@ -150,6 +150,11 @@ func (o Options) kinds() (kinds []*plan.Kind, err error) {
 			return nil, input.BadValue("faults", "%s: it is listed twice", name)
 		}
 		kinds = append(kinds, plan.Find(name))
+	}
+	for _, k := range plan.Kinds() {
+		if slices.Contains(kinds, k.Of) && !slices.Contains(kinds, k) {
+			kinds = append(kinds, k)
+		}
 	}
 	return kinds, nil
 }

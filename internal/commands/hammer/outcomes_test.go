@@ -65,7 +65,7 @@ func TestEachFaultMeetsAFenceThatWorks(t *testing.T) {
 	o := options(10*time.Second, "restart", "single")
 	o.Guards = []string{"fence-read"}
 	c, dir := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "with a fencing token yes, stuck", "raise the token counter above the last accepted token")
+	expect(t, c, results.ExitExpected, "with a fencing token 0, stuck", "raise the token counter above the last accepted token")
 	restarts, accepts := 0, false
 	for _, e := range firstHistory(t, c, dir, "fence-read").Events {
 		if e.Kind == history.Return && e.Do == history.Read {
@@ -186,7 +186,7 @@ func TestAnInterruptedTestGivesNoAdvice(t *testing.T) {
 	}
 	c.result.Rows[0].Counts, c.result.Rows[1].Counts = *counts, tally.Counts{}
 	c.result.Unfinished = "interrupted"
-	expect(t, c, results.ExitInconclusive, "a server dies untested untested", "the test was interrupted", "gives no advice")
+	expect(t, c, results.ExitInconclusive, "a machine dies untested untested", "the test was interrupted", "gives no advice")
 }
 
 func TestCompareReportsWorkThatGotWorse(t *testing.T) {

@@ -82,7 +82,7 @@ func (c *Call) fitToWorld(batch runner.Batch) error {
 		if slices.Contains(planned, k) {
 			c.result.Settings.Faults = append(c.result.Settings.Faults, k.Name)
 		} else {
-			c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: "the test is too short. Use --for " + c.neededTime().String(), IsNamed: c.namesFaults})
+			c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: "the test is too short. Use --for " + c.neededTime().String(), IsNamed: slices.Contains(c.named, k.Name)})
 		}
 	}
 	return nil
@@ -107,7 +107,7 @@ func (c *Call) skipLock(l *lock) {
 
 func (c *Call) skipKind(k *plan.Kind, why string) {
 	if slices.Contains(c.kinds, k) {
-		c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: why, IsNamed: c.namesFaults})
+		c.result.Skipped = append(c.result.Skipped, tally.Skip{Kind: k.Name, Why: why, IsNamed: slices.Contains(c.named, k.Name)})
 		c.kinds = c.kindsWhere(func(other *plan.Kind) bool { return other != k })
 	}
 }

@@ -19,6 +19,7 @@ type claim struct {
 	used       time.Duration // the last reply of the resource
 	wrote      time.Duration // 0 unless its write was accepted
 	refused    bool
+	worker     string
 }
 
 type recountedTry struct {
@@ -27,9 +28,10 @@ type recountedTry struct {
 	struck, repair time.Duration // repair is 0 if we do not repair it
 	holder         *claim
 	isWatched      bool
+	hasHungWorker  bool // at the repair, a call of a worker had waited for over a second
 }
 
-// recount returns the outcome of each try of a saved run, by kind. It does not tell held from back, slow or partly down.
+// recount returns the outcome of each try of a saved run, by kind. It does not tell held from back.
 func recount(t *testing.T, dir string) map[string][]tally.Outcome {
 	t.Helper()
 	h, err := history.Open(results.HistoryPath(dir))
@@ -62,6 +64,9 @@ func (x recountedTry) outcome(later []*claim, ttl time.Duration) tally.Outcome {
 	}
 	var refusedSince time.Duration
 	for _, c := range later {
+		if c.used == 0 { // its lease was over before it read
+			continue
+		}
 		if !c.refused {
 			refusedSince = 0
 			continue
@@ -74,6 +79,8 @@ func (x recountedTry) outcome(later []*claim, ttl time.Duration) tally.Outcome {
 	switch first := slices.IndexFunc(later, func(c *claim) bool { return c.wrote > 0 }); {
 	case first < 0:
 		return tally.Stuck
+	case x.isWatched && x.hasHungWorker:
+		return tally.Down
 	case x.repair > 0 && (x.isWatched || x.kind == "pause" || x.kind == "late-write") && later[first].wrote > x.repair:
 		return tally.Down
 	}
@@ -83,13 +90,18 @@ func (x recountedTry) outcome(later []*claim, ttl time.Duration) tally.Outcome {
 func claimsAndTries(h *history.History) (claims []*claim, tries []*recountedTry) {
 	byID, byHost := map[int64]*claim{}, map[string]*claim{}
 	leaseEnds := map[string]time.Duration{} // by owner: on a busy machine, a claim may be old when it is recorded
-	number := 0
+	number, calling := 0, map[string]time.Duration{}
 	for _, e := range h.Events {
+		if e.Kind == history.Call {
+			calling[e.Host] = e.T
+		} else if e.Kind == history.Return || e.Kind == history.Exit {
+			delete(calling, e.Host)
+		}
 		switch c := byID[e.Grant]; {
 		case e.Kind == history.Record && e.Change.How == history.ChangeSet && e.Host != "":
 			leaseEnds[e.Owner] = max(leaseEnds[e.Owner], e.Change.Until)
 		case e.Kind == history.Return && e.Do == history.Acquire && e.Result == history.OK:
-			c = &claim{got: e.T, until: min(e.T+e.Validity, cmp.Or(leaseEnds[e.Owner], e.T+e.Validity))}
+			c = &claim{worker: e.Host, got: e.T, until: min(e.T+e.Validity, cmp.Or(leaseEnds[e.Owner], e.T+e.Validity))}
 			byID[e.Op], byHost[e.Host] = c, c
 			claims = append(claims, c)
 		case e.Kind == history.Call && e.Do == history.Release:
@@ -115,6 +127,10 @@ func claimsAndTries(h *history.History) (claims []*claim, tries []*recountedTry)
 		case e.Fault != nil && e.Fault.Step == history.FaultHeal:
 			if x := tries[len(tries)-1]; slices.Contains([]string{"pause", "late-write", "crash", "server-pause", "partition"}, x.kind) {
 				x.repair = cmp.Or(x.repair, e.T)
+				for worker, since := range calling {
+					isCutOff := x.kind == "partition" && worker == x.holder.worker
+					x.hasHungWorker = x.hasHungWorker || !isCutOff && e.T-since > time.Second
+				}
 			}
 		}
 	}

@@ -26,7 +26,7 @@ func againstSilence(l *lock) string {
 		return ""
 	case !l.External() && l.System.Redsync && !l.Lock.Breaker && !(l.Lock.FailFast && l.Lock.ContextTimeout):
 		return tally.RedsyncWaits
-	case !l.External():
+	case !l.External() && l.System.Sentinels == 0:
 		return ""
 	}
 	words := "A client goes on only if each command has a timeout, after which it uses another server."

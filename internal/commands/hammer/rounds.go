@@ -116,9 +116,9 @@ func (c *Call) defaultLength() time.Duration {
 // that needs its own servers has a further round in each cycle.
 func (c *Call) cycles() (n int, length time.Duration) {
 	all := c.result.Settings.For
-	var lagging time.Duration
-	if slices.Contains(c.kinds, plan.LaggingCrash) {
-		lagging = c.lasts(c.roundOf(plan.LaggingCrash, 1))
+	var alone time.Duration
+	for _, k := range c.kindsWhere(func(k *plan.Kind) bool { return k.Alone && !k.Moves }) {
+		alone += c.lasts(c.roundOf(k, 1))
 	}
 	switch {
 	case c.isRandom():
@@ -126,12 +126,12 @@ func (c *Call) cycles() (n int, length time.Duration) {
 	case c.isOneCycle:
 		return 1, all.Truncate(time.Millisecond)
 	case !c.hasSharedRounds(): // isOver ends a call with moves
-		return int(max(1, all/max(lagging, time.Second))), 0
-	case all < c.roundLength()+lagging:
+		return int(max(1, all/max(alone, time.Second))), 0
+	case all < c.roundLength()+alone:
 		return 1, all.Truncate(time.Millisecond)
 	}
-	parts := all / (c.roundLength() + lagging)
-	return int(parts), (all/parts - lagging).Truncate(time.Millisecond)
+	parts := all / (c.roundLength() + alone)
+	return int(parts), (all/parts - alone).Truncate(time.Millisecond)
 }
 
 // lasts returns the planned time of a round.
@@ -228,7 +228,7 @@ func (c *Call) rounds(yield func(round) bool) {
 		for _, k := range alone {
 			cycle = append(cycle, c.roundOf(k, number+len(cycle)+1))
 		}
-		for _, k := range c.kindsWhere(func(k *plan.Kind) bool { return k.Alone }) {
+		for _, k := range c.kindsWhere((*plan.Kind).HasWatchedRound) {
 			r := c.roundOf(k, 0)
 			r.faults[0] = r.faults[0].Watched()
 			cycle = append(cycle, r)

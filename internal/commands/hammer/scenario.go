@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/results"
@@ -64,13 +63,7 @@ func (c *Call) addFaults(s *scenario.Scenario, l *lock, r round) {
 	s.Faults = r.drawn
 	for i, f := range r.faults {
 		s.Faults = append(s.Faults, f.Specs(i+1, c.timesIn(r.alone()), l.target())...)
-		if f.Start() == 0 {
-			continue
-		}
-		for _, worker := range s.HostNames() {
-			first := faults.Point{Host: worker, Do: history.Acquire, Before: true, Nth: 1}
-			s.Order = append(s.Order, faults.NotBefore(first, f.Start()))
-		}
+		s.Order = append(s.Order, f.Orders(s.HostNames(), c.timesIn(r.alone()), l.target())...)
 	}
 }
 

@@ -94,12 +94,14 @@ func TestServersTellTheLocksApart(t *testing.T) {
 			}
 			c, plain, dir := onServers(t, o)
 			plain.check(t, c, dir)
-			for kind, want := range map[string]string{"pause": "broke broke broke", "lagging-crash": "- broke -", "holder-crash": "back back back"} {
+			for kind, want := range map[string]string{"pause": "broke broke broke", "lagging-crash": "- broke -", "holder-crash": "held held held",
+				"waking-master": "- broke -", "planned-failover": "- broke -", "late-command": "held held broke",
+			} {
 				if got := worstOf(c, kind); got != want {
 					t.Errorf("%s: %s, expected %s", kind, got, want)
 				}
 			}
-			expect(t, c, results.ExitExpected, "with a fencing token yes, stuck yes, stuck", "with a version number yes yes yes")
+			expect(t, c, results.ExitExpected, "with a fencing token 0, stuck 0, stuck", "with a version number 0 0 0")
 		})
 	}
 }
@@ -149,7 +151,7 @@ func TestServersLoseNothingWithoutFaults(t *testing.T) {
 	o := Defaults()
 	o.Faults = []string{noFaults}
 	c, _, _ := onServers(t, o)
-	expect(t, c, results.ExitExpected, "with the lock alone yes yes yes", "one worker at a time had the lock")
+	expect(t, c, results.ExitExpected, "with the lock alone 0 0 0", "one worker at a time had the lock")
 }
 
 // usage is what a call of the program has needed. memory is that of its largest process.

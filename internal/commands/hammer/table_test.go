@@ -34,7 +34,7 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		code         int
 		says         []string
 	}{
-		"a replica's later expiry is no overwrite": {"clock-jump", "sentinel", func(o *Options) { o.Work = "0s-2s" }, 0, []string{"jumps broke"}},
+		"a replica's later expiry is no overwrite": {"clock-jump", "sentinel", func(o *Options) { o.Work = "0s-2s" }, 0, []string{"jumps two holders"}},
 		"a master without replicas refuses the release": {"lagging-crash", "sentinel:hardened", func(o *Options) {
 			o.TTL, o.Work, o.Workers, o.DownAfter = 2*time.Second, "0s-1s", 10, 5*time.Second
 		}, 0, []string{"replicas lag down", "even before its master dies"}},
@@ -46,28 +46,32 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		}, 0, []string{"works beside the next holder"}},
 		"a slow answer is service": {"delay", "single", func(o *Options) {
 			o.TTL, o.Work, o.Rest, o.Workers = 2600*time.Millisecond, "1.5s", 0, 7
-		}, 0, []string{"is slow held"}},
+		}, 0, []string{"is slow ok"}},
 		"a rival slips in before the cut": {"server-pause,minority-restart,late-write", "redlock:retry_delay=20ms", func(o *Options) {
 			o.Seed, o.Workload, o.TTL, o.Work, o.Workers = 1411, "gift-card", 4500*time.Millisecond, "90ms", 4
-		}, 0, []string{"disk lost broke"}},
+		}, 0, []string{"then restart two holders"}},
 		"a renewal on the old master takes nothing again": {"partition", "sentinel:watchdog=true", func(o *Options) {
 			o.Workload, o.TTL, o.Work, o.Workers = "sessions", 2*time.Second, "8s", 3
-		}, 0, []string{"splits broke"}},
-		"a new worker knows its stream": {"holder-crash", "single", func(o *Options) { o.Workload, o.TTL = "sessions", 3*time.Second }, 0, []string{"dies back in 2."}},
+		}, 0, []string{"splits two holders"}},
+		"a new worker knows its stream": {"holder-crash", "single", func(o *Options) { o.Workload, o.TTL = "sessions", 3*time.Second }, 0, []string{"holder dies ok"}},
 		"a resting rival asks": {"restart,clock-jump", "redlock:tries=1", func(o *Options) {
 			o.Work, o.Rest, o.Workers = "200ms", time.Second, 2
-		}, 0, []string{"disk lost holder has all servers held", "jumps holder has all servers held"}},
+		}, 0, []string{"restarts empty two holders *", "jumps two holders *"}},
 		"a greedy worker gives way": {"minority-clock", "redlock", func(o *Options) {
 			o.TTL, o.Work, o.Rest, o.Workers = 18*time.Second, "3.8s", 0, 2
-		}, 0, []string{"bare majority, then clock jump broke"}},
-		"a failover outlasts the lease":    {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a server dies back in 29.", "Down-after is 30 s"}},
-		"the lease outlasts a failover":    {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"back in 58.", "the failover took 3"}},
-		"replicas lag for a slow failover": {"lagging-crash", "sentinel", func(o *Options) { o.DownAfter = 10 * time.Second }, 0, []string{"replicas lag not at 1 s", "was tried with a lease of 16 s"}},
-		"replicas lag for a long lease":    {"lagging-crash", "sentinel", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"replicas lag broke 2 of 2"}},
-		"a split leaves one worker":        {"partition", "single", func(*Options) {}, 0, []string{"splits down"}},
+		}, 0, []string{"bare majority, then clock jump two holders"}},
+		"a failover outlasts the lease":         {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a machine dies back in ", "lease 30 s, down-after 30 s"}},
+		"the lease outlasts a failover":         {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"a machine dies back in "}},
+		"replicas lag for a slow failover":      {"lagging-crash", "sentinel", func(o *Options) { o.DownAfter = 10 * time.Second }, 0, []string{"replicas lag two holders *", "outlasts the failover. Seen at 16 s."}},
+		"replicas lag for a long lease":         {"lagging-crash", "sentinel", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"replicas lag two holders Updates"}},
+		"a master hangs just before an acquire": {"server-pause", "sentinel", func(o *Options) { o.TTL = 3 * time.Second }, 0, []string{"a server hangs two holders Updates"}},
+		"a planned failover at a long lease":    {"planned-failover", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = 8*time.Second, 2 }, 0, []string{"a planned failover two holders"}},
+		"the recipe survives a late command":    {"late-command", "redlock:hardened", func(*Options) {}, 0, []string{"a lock command arrives late ok"}},
+		"a late release deletes the next lock":  {"late-command", "single-bare-del", func(*Options) {}, 1, []string{"a lock command arrives late two holders"}},
+		"a split leaves one worker":             {"partition", "single", func(*Options) {}, 0, []string{"splits down"}},
 		"redsync crawls": {"server-pause", "redlock", func(o *Options) { o.TTL, o.Work = 8*time.Second, "200ms" }, 0,
 			[]string{"hangs down", "stretch one hold to 6.8 s (--work: 0.2 s)"}},
-		"a lock that renews":        {"pause,crash", "single:watchdog=true", func(o *Options) { o.Work = "1500ms" }, 0, []string{"paused broke", "dies down"}},
+		"a lock that renews":        {"pause,crash", "single:watchdog=true", func(o *Options) { o.Work = "1500ms" }, 0, []string{"paused two holders", "dies down"}},
 		"no work fits into a lease": {"pause", "single", func(o *Options) { o.Work = "1500ms" }, 2, []string{"--work outlasted each lease of 1 s"}},
 		"tokens catch up by luck": {"restart", "single", func(o *Options) { o.Workload, o.Guards = "payment", []string{"fence"} }, 0,
 			[]string{"caught up only by luck", "shows no guard that stays right"}},
@@ -89,7 +93,7 @@ func TestARowOfRedlockHasItsCondition(t *testing.T) {
 	o := unguarded("restart,minority-restart", "redlock:tries=1")
 	o.Workers, o.Rest = 10, 0
 	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitExpected, "holder has all servers held holder has a bare majority broke", "had a bare majority, 3 of 5")
+	expect(t, c, results.ExitExpected, "restarts empty two holders *", "* Only if the holder has just three of five servers.", "had a bare majority, 3 of 5")
 	if row := c.result.Rows[0]; row.Bare == 0 || row.Bare >= row.Won {
 		t.Errorf("%d of %d holders had a bare majority", row.Bare, row.Won)
 	}
@@ -116,7 +120,7 @@ func TestAHoldThatEndsTooSoonIsNoEvidence(t *testing.T) {
 	if err := c.play(t.Context(), batch, c.jobsOf(round{faults: []plan.Fault{early, early.Watched()}}), meter); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, c, results.ExitInconclusive, "disk lost untested", "only after the holder had finished")
+	expect(t, c, results.ExitInconclusive, "restarts empty untested", "only after the holder had finished")
 }
 
 type cannotRepair struct{ *sim.Cluster }
@@ -130,7 +134,7 @@ func TestOurFailedRepairBlamesNoLock(t *testing.T) {
 	o := unguarded("crash", "single")
 	o.For = 4 * time.Second
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return cannotRepair{c} })
-	expect(t, c, results.ExitInconclusive, "a server dies untested", "the agent is gone")
+	expect(t, c, results.ExitInconclusive, "a machine dies untested", "the agent is gone")
 	if c.result.Rows[0].IsStuck() || c.result.Locks()[0].Cell(plan.Crash).WorstWork() != tally.Untested {
 		t.Error(said(t, c))
 	}

@@ -124,16 +124,18 @@ func validateKeys(path string, f faults.Spec, kind faults.Kind) *problem {
 }
 
 func (s *Scenario) validateTimes(path string, f faults.Spec, kind faults.Kind) *problem {
-	ends := !f.Until.IsZero() || f.For != 0
+	ends, step := !f.Until.IsZero() || f.For != 0, f.From.Point
+	precedesHold := step.Host != RoleHolder && step.Before && (step.Do == history.Acquire || step.Do == history.Release)
 	return first(
 		must(!f.From.IsZero(), path, "%s needs a from: %s", f.Kind, faults.TriggerHelp),
 		s.validateStart(path+".from", f.From),
 		s.validateEnd(path+".until", f.Until),
-		validateHolderTime(path+".after", f.After, f.From),
-		validateHolderTime(path+".work", f.Work, f.From),
+		validateHolderTime(path+".after", f.After, f.From, false),
+		validateHolderTime(path+".work", f.Work, f.From, precedesHold),
 		must(!f.OnAll || f.From.Point.Host == RoleHolder, path+".on_all", `it needs a from such as "after holder read", not %q`, f.From),
 		must(f.AwaitWrite == 0 || f.AwaitWrite > 0 && f.From.Timed, path+".await_write", `%s, expected above 0, and a from such as "at 2s"`, f.AwaitWrite),
 		must(!f.Settle || s.system().Sentinels > 0, path+".settle", "it needs Sentinels, but the lock %s has none", s.Lock.Name()),
+		must(!f.AwaitPromotion || f.Settle, path+".await_promotion", "it needs the key settle"),
 		must(kind.Heals || !ends, path, "%s has no end: remove until and for", f.Kind),
 		must(!kind.Heals || ends, path, "%s needs an end: add until or for", f.Kind),
 		must(f.For >= 0, path+".for", "%s, expected above 0", f.For),
@@ -145,11 +147,11 @@ func (s *Scenario) validateTimes(path string, f faults.Spec, kind faults.Kind) *
 }
 
 // validateHolderTime checks a time that counts from a step of the holder.
-func validateHolderTime(path string, d locks.Duration, from faults.Trigger) *problem {
+func validateHolderTime(path string, d locks.Duration, from faults.Trigger, takesNextHolder bool) *problem {
 	isAfterHolder := from.Point.Host == RoleHolder && !from.Point.Before
 	return first(
 		must(d >= 0, path, "%s, expected above 0", d),
-		must(d == 0 || isAfterHolder, path, `it needs a from such as "after holder read", not %q`, from),
+		must(d == 0 || isAfterHolder || takesNextHolder, path, `it needs a from such as "after holder read", not %q`, from),
 	)
 }
 

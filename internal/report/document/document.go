@@ -129,11 +129,11 @@ type Row struct {
 	Cells        []Cell
 }
 
-// Cell is one answer. Count stands below it. A terminal does not show Detail.
+// Cell is one answer. Count stands below it, and the Mark of a footnote beside it. A terminal does not show Detail.
 type Cell struct {
-	Text, Count, Detail string
-	Tone                Tone
-	Link                string
+	Text, Mark, Count, Detail string
+	Tone                      Tone
+	Link                      string
 }
 
 // Figure has pictures side by side. Only a page shows it.

@@ -17,11 +17,12 @@ const (
 	shortName     = 13
 )
 
-// grid is a table with the widths of its columns. labels is the width of the first one.
+// grid is a table with the widths of its columns. labels is the width of the first one. marks is the room for
+// the marks behind each column.
 type grid struct {
 	Table
-	labels int
-	widths []int
+	labels        int
+	widths, marks []int
 }
 
 func (s *screen) table(t Table) {
@@ -37,8 +38,8 @@ func (s *screen) table(t Table) {
 		g.measure(s.width)
 	}
 	for from, to := 0, 0; from < len(g.Columns); from = to { // columns that do not fit get a further table
-		for used := g.labels; to < len(g.Columns) && (to == from || used+gap+g.widths[to] <= s.width); to++ {
-			used += gap + g.widths[to]
+		for used := g.labels; to < len(g.Columns) && (to == from || used+g.room(to) <= s.width); to++ {
+			used += g.room(to)
 		}
 		if from > 0 {
 			s.WriteByte('\n')
@@ -72,7 +73,7 @@ func inTwoLines(columns []Column) []Column {
 }
 
 func (g *grid) measure(room int) {
-	g.labels, g.widths = length(g.Corner), nil
+	g.labels, g.widths, g.marks = length(g.Corner), nil, make([]int, len(g.Columns))
 	for _, c := range g.Columns {
 		g.widths = append(g.widths, max(length(c.Name), length(c.Variant)))
 	}
@@ -86,6 +87,7 @@ func (g *grid) measure(room int) {
 		}
 		for i := range g.widths {
 			g.widths[i] = max(g.widths[i], length(plain(r.cell(i).Text)), length(r.cell(i).Count))
+			g.marks[i] = max(g.marks[i], length(r.cell(i).mark()))
 		}
 	}
 	g.labels = max(g.labels, min(longest, max(shortestLabel, room-g.sum())))
@@ -93,11 +95,16 @@ func (g *grid) measure(room int) {
 
 // sum returns the width of all columns but the labels.
 func (g *grid) sum() (width int) {
-	for _, w := range g.widths {
-		width += gap + w
+	for i := range g.widths {
+		width += g.room(i)
 	}
 	return width
 }
+
+func (g *grid) room(column int) int { return gap + g.widths[column] + g.marks[column] }
+
+// mark returns what follows the text of a cell.
+func (c Cell) mark() string { return strings.TrimRight(" "+plain(c.Mark), " ") }
 
 // columns writes the labels, and the columns from one to before another.
 func (s *screen) columns(g grid, from, to int) {
@@ -106,6 +113,7 @@ func (s *screen) columns(g grid, from, to int) {
 		for i := from; i < to; i++ {
 			words := plain(cell(i).Text)
 			text += strings.Repeat(" ", gap+g.widths[i]-length(words)) + s.painted(words, cell(i).Tone)
+			text += fmt.Sprintf("%-*s", g.marks[i], cell(i).mark())
 		}
 		if text = strings.TrimRight(text, " "); text != "" {
 			s.WriteString(text + "\n")
@@ -145,7 +153,7 @@ func (s *screen) records(t Table) {
 		}
 		s.prose("", r.Label, false, "")
 		for i, c := range t.Columns {
-			s.prose(fmt.Sprintf("  %-*s ", widest+1, plain(c.Name)+":"), r.cell(i).Text, false, r.cell(i).Tone)
+			s.prose(fmt.Sprintf("  %-*s ", widest+1, plain(c.Name)+":"), r.cell(i).Text+r.cell(i).mark(), false, r.cell(i).Tone)
 		}
 	}
 }

@@ -188,7 +188,7 @@ func (p *page) row(t Table, r Row) {
 		if c.Tone != "" {
 			class = "tag " + string(c.Tone)
 		}
-		fmt.Fprintf(p, `<td data-name="%s">%s%s%s</td>`, safe(column.Name), p.link(c.Link, element("span", class, safe(c.Text))), small(c.Count), small(c.Detail))
+		fmt.Fprintf(p, `<td data-name="%s">%s%s%s</td>`, safe(column.Name), p.link(c.Link, element("span", class, safe(c.Text+c.mark()))), small(c.Count), small(c.Detail))
 	}
 	p.WriteString("</tr>\n")
 }

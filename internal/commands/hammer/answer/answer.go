@@ -3,6 +3,7 @@ package answer
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -40,17 +41,27 @@ func (t table) findings(page string) []document.Block {
 	return slices.Concat(
 		document.Paragraphs(document.Usual, heading(t.r)),
 		one(t.whatBreaks()),
-		aside(t.legend()),
+		aside(t.footnotes()...),
+		t.pathToPicture(page),
 		t.remarks(page),
 		t.yearTable(),
 		t.yearTerms(),
 	)
 }
 
+// pathToPicture leads to Porcupine's picture, which lies beside the page. A review has no paths.
+func (t table) pathToPicture(page string) []document.Block {
+	line := document.Paragraph{Text: t.onPicture(), Style: document.Aside}
+	if page != "" {
+		line.Private = filepath.Join(filepath.Dir(page), t.r.PictureFile())
+	}
+	return one(line)
+}
+
 // remarks has the limits of the first table, and the next steps.
 func (t table) remarks(page string) []document.Block {
 	return slices.Concat(
-		aside(slices.Concat(t.untested(true), t.inconclusive(), notes(t.r))...),
+		aside(slices.Concat(t.onWaitingClients(false), t.untested(true), t.inconclusive(), notes(t.r))...),
 		t.journal(),
 		one(document.List{Title: "Each cause has a file beside the page, for chaos replay:", Items: document.Items(t.files()...)}),
 		one(document.Code{Label: "shrink", Text: t.shrinkCommand(page)}),
@@ -66,12 +77,11 @@ func (t table) appendix() []document.Block {
 		folded(document.Comment, "Settings and versions", one(document.List{Items: document.Items(t.settings()...)})),
 		folded(document.Full, "The sum of the year", t.yearSum()),
 		folded(document.Full, "What else the test shows",
-			document.Paragraphs(document.Usual, slices.Concat(t.onStuckFences(), t.onSettings(), t.onLostReleases(), t.untested(false), []string{firstIncident(t.r)})...),
+			document.Paragraphs(document.Usual, slices.Concat(t.onStuckFences(), t.onWaitingClients(true), t.onLostReleases(), t.untested(false), []string{firstIncident(t.r)})...),
 			one(t.grid("Longest outage", t.outages())),
 			one(t.grid("Porcupine: is it linearizable?", t.verdicts())),
 			t.eachWorker(),
 		),
-		folded(document.Full, "The words of the table", one(document.List{Items: document.Items(t.meanings()...)})),
 	)
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/document"
@@ -15,7 +16,7 @@ import (
 // grid has a column for each lock. Each cell links to its evidence.
 func (t table) grid(corner string, blocks ...[]line) document.Table {
 	const managed = " (nodes=managed)"
-	g := document.Table{Corner: corner}
+	g, notes := document.Table{Corner: corner}, footnotesOf(blocks...)
 	allManaged := !slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return !strings.HasSuffix(l.Name, managed) })
 	for _, l := range t.locks {
 		name := l.Name
@@ -29,7 +30,7 @@ func (t table) grid(corner string, blocks ...[]line) document.Table {
 		for _, l := range lines {
 			row := document.Row{Indent: l.Depth, Label: l.Label}
 			for i, c := range l.Cells {
-				row.Cells = append(row.Cells, document.Cell{Text: c.Text, Count: c.Count, Tone: c.Tone, Link: t.idOf(i, c)})
+				row.Cells = append(row.Cells, document.Cell{Text: c.Text, Mark: notes.marks(c.Notes...), Tone: c.Tone, Link: t.idOf(i, c)})
 			}
 			rows = append(rows, row)
 		}
@@ -58,10 +59,12 @@ func (t table) wholeLines() (all []line) {
 				above = l
 				continue
 			}
-			switch question, isQuestion := strings.CutSuffix(above.Label, "?"); {
+			switch {
+			case l.Label == replicasLag:
+				l.Label = plan.LaggingCrash.Row
 			case above.Label == "" || above.Depth >= l.Depth:
-			case isQuestion:
-				l.Label = strings.ToLower(question) + " " + l.Label
+			case strings.HasPrefix(l.Label, "with "):
+				l.Label = strings.ToLower(above.Label) + " " + l.Label
 			default:
 				l.Label = strings.TrimSuffix(above.Label, ":") + ", " + l.Label
 			}
@@ -81,7 +84,7 @@ func Cells(r *tally.Result) (all []results.Cell) {
 	for _, l := range lines {
 		for i, c := range l.Cells {
 			series := t.locks[i].Series
-			all = append(all, results.Cell{Lock: series, Row: l.Label, Text: joined(c.Text, c.Count), Tone: string(c.Tone), Name: c.nameIn(series)})
+			all = append(all, results.Cell{Lock: series, Row: l.Label, Text: c.Text, Tone: string(c.Tone), Name: c.nameIn(series)})
 		}
 	}
 	return all

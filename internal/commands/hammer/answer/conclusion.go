@@ -247,13 +247,30 @@ func (t table) whatTheWorkDid(tries tally.Cell) string {
 	}
 }
 
-// onSettings names the setting of a client that made it wait for a silent server.
-func (t table) onSettings() (all []string) {
+// onWaitingClients says what the workers saw if they stayed down beside servers that ran, and what cures that. It has
+// either the locks whose cells have that as a footnote, or the others.
+func (t table) onWaitingClients(haveFootnote bool) (all []string) {
 	for _, l := range t.locks {
 		waited := t.lockTries(l).Where(func(x tally.Try) bool { return x.Work.NeedsRepair() && tally.KindNamed(x.Kind).Silences })
-		if len(waited) > 0 && l.AgainstSilence != "" {
-			all = append(all, fmt.Sprintf("%s %s during %s: %s", l.Name, t.whatTheWorkDid(waited), nouns(waited), l.OnSilence()))
+		if len(waited) == 0 || l.AgainstSilence == "" || haveFootnote != (l.OnSilence() == tally.RedsyncWaits) {
+			continue
 		}
+		seen, others := waited.Sum(), "other servers ran"
+		if l.Voters > 0 {
+			others = fmt.Sprintf("%d of %d servers ran", l.Voters-1, l.Voters)
+		}
+		words := fmt.Sprintf("%s %s during %s, although %s", l.Name, t.whatTheWorkDid(waited), nouns(waited), others)
+		switch {
+		case seen.Saw == "": // an earlier release has saved the test
+			words += ". " + l.OnSilence()
+		case seen.Hung || haveFootnote:
+			words += ": " + seen.Saw + ". " + l.OnSilence()
+		case l.Voters > 0:
+			words += ": " + seen.Saw + ". A client must count a server's error as one missing vote, and go on with the others."
+		default:
+			words += ": " + seen.Saw + "."
+		}
+		all = append(all, words)
 	}
 	return all
 }

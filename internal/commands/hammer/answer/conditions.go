@@ -29,9 +29,6 @@ func (t table) conditions() []string {
 	if t.r.IsRandom() {
 		all = slices.Concat(t.byValue(downAfter), t.byValue(t.rareFailovers), t.byValue(shortTimers), t.byValue(persistence))
 	}
-	if slices.Contains(s.Faults, plan.LaggingCrash.Name) && s.LaggingTTL != s.TTL {
-		all = append(all, `The row "replicas lag" was tried with a lease of `+duration.Exact(s.LaggingTTL)+". A lease that ends before the failover cannot break in that way.")
-	}
 	if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Cell(plan.LaggingCrash).Worst() == tally.Down }) {
 		all = append(all, `In the row "replicas lag", we first cut off all replicas. A lock that waits for a replica is then down, even before its master dies.`)
 	}

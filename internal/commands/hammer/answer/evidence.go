@@ -35,7 +35,7 @@ func (t table) evidence(dir string) []document.Block {
 		for column, c := range x.Cells {
 			w, id := witness{t, t.locks[column], dir}, t.idOf(column, c)
 			if !isKnown[id] {
-				summary := fmt.Sprintf("%s, %s: %s", w.lock.Name, x.Label, joined(c.Text, c.Count))
+				summary := fmt.Sprintf("%s, %s: %s", w.lock.Name, x.Label, c.Text)
 				all, isKnown[id] = append(all, document.Details{ID: id, Summary: summary, IsFolded: true, Blocks: w.blocksOf(c)}), true
 			}
 		}

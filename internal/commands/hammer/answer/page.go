@@ -34,7 +34,7 @@ func Page(r *tally.Result, dir string) document.Document {
 	bugs := t.bugs(dir, false)
 	pictures := slices.Concat(bugs, t.bestPicture(d.onLock, bugs != nil),
 		panel("panel", "What does a year cost?", t.yearChart(), document.Paragraphs(document.Usual, d.onYear)))
-	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.legend()), t.linkToPorcupine(dir))
+	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.footnotes()...), t.linkToPorcupine(dir))
 	return document.Document{Title: t.title(), CSS: CSS, Blocks: slices.Concat(
 		aside(heading(r)),
 		d.failures,
@@ -195,7 +195,7 @@ func (t table) yearChart() []document.Block {
 		caption += ", such as " + withLength(a) + " a year"
 	}
 	caption += "."
-	if other := otherDownAfters(t.r); other != nil {
+	if other := downAfters(t.r, y.DownAfter); other != nil && y.DownAfter > 0 {
 		caption += " The year has the down-after of a stock Sentinel, and the table a shorter one, " + plural.List(other, "or") + ". --down-after sets both."
 	}
 	caption = joined(append([]string{caption}, cures(y, false)...)...)

@@ -23,7 +23,7 @@ type line struct {
 
 type cell struct {
 	Text  string
-	Count string // how many tries Text stands for, if that is not all
+	Notes []string // the conditions of Text, each a footnote
 	Tone  document.Tone
 	// A cell with evidence has the kind of its tries or incidents, or the row of its guard.
 	kind *plan.Kind
@@ -37,10 +37,10 @@ const (
 	unclear = document.Unclear
 )
 
-// about gives a cell the evidence of a kind.
+// about gives a cell the evidence of a kind, unless it has that of another.
 func (c cell) about(k *plan.Kind) cell {
 	if c.Text != notApplicable {
-		c.kind = k
+		c.kind = cmp.Or(c.kind, k)
 	}
 	return c
 }
@@ -70,23 +70,12 @@ func (t table) blocks() [][]line {
 	return slices.DeleteFunc(all, func(block []line) bool { return block == nil })
 }
 
-// corner stands above the labels of the first block. It has the number of tries if all kinds of fault had the same.
+// corner stands above the labels of the first block.
 func (t table) corner() string {
 	if t.r.IsRandom() {
 		return "Two holders, by cause"
 	}
-	var counts []int
-	for _, l := range t.locks {
-		for _, k := range t.r.Kinds() {
-			if l.Applies(k) {
-				counts = append(counts, l.Tries().Where(func(x tally.Try) bool { return x.Kind == k.Name && x.SeeksTwoHolders() }).N())
-			}
-		}
-	}
-	if counts == nil || t.r.Staging != nil || slices.Min(counts) != slices.Max(counts) || counts[0] == 0 {
-		return "What happened"
-	}
-	return "What happened in " + plural.Either(counts[0], "try", "tries")
+	return ""
 }
 
 func (t table) line(depth int, label string, of func(*tally.Lock) cell) line {
@@ -103,22 +92,19 @@ func (t table) line(depth int, label string, of func(*tally.Lock) cell) line {
 
 var untestedCell = cell{Text: string(tally.Untested), Tone: unclear}
 
-// kindLines has a line for each kind of fault. If the number of the holder's servers matters, the line names it.
+// replicasLag continues the label of a dead machine.
+const replicasLag = "and its replicas lag"
+
+// kindLines has a line for each kind of fault. A worse moment has one only if its fault has none.
 func (t table) kindLines(of func(*tally.Lock, *plan.Kind) cell) (all []line) {
 	kinds := t.r.Kinds()
-	hasVotes := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Voters > 0 })
-	add := func(depth int, label string, k *plan.Kind) {
-		all = append(all, t.line(depth, label, func(l *tally.Lock) cell { return of(l, k) }))
-	}
-	for i, k := range kinds {
-		switch {
-		case hasVotes && k.WithBareMajority() != nil:
-			all = append(all, line{Depth: 1, Label: k.Row})
-			add(2, "holder has all servers", k)
-		case hasVotes && i > 0 && kinds[i-1].WithBareMajority() == k:
-			add(2, "holder has a bare majority", k)
-		default:
-			add(1, k.Row, k)
+	for _, k := range kinds {
+		l := t.line(1, k.Row, func(l *tally.Lock) cell { return of(l, k) })
+		if k == plan.LaggingCrash && slices.Contains(kinds, plan.Crash) {
+			l.Depth, l.Label = 2, replicasLag
+		}
+		if !slices.Contains(kinds, k.Of) {
+			all = append(all, l)
 		}
 	}
 	return all
@@ -154,66 +140,6 @@ func (t table) rowOf(k *plan.Kind) string {
 		return "for any reason"
 	}
 	return k.Row
-}
-
-// faultCell shows the worst outcome, and its count unless all tries had it.
-func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
-	if !l.Applies(k) {
-		return cell{Text: notApplicable}
-	}
-	if !t.r.HasTries() {
-		rate := l.Rate(k)
-		return cell{Text: fmt.Sprintf("broke %d of %d", rate.N, rate.Of), Tone: map[bool]document.Tone{true: bad}[rate.N > 0]}
-	}
-	worst := l.Cell(k).Worst()
-	tries := l.Cell(k).Deciding(worst)
-	c := t.outcomeCell(worst, tries.With(worst))
-	count := fmt.Sprintf("%d of %d", tries.With(worst).N(), tries.N())
-	switch work := l.Cell(k).WorstWork(); {
-	case k == plan.LaggingCrash && t.needsLongerLease(l) && (work == tally.Down || work == tally.Stuck):
-		return t.outcomeCell(work, nil)
-	case k == plan.LaggingCrash && t.needsLongerLease(l):
-		return cell{Text: t.notAtLease()}
-	case worst == tally.Broke && t.hasLongerLease(k):
-		c.Text = "broke at " + duration.Exact(t.r.Settings.LaggingTTL)
-	case worst == tally.Broke:
-		c.Text += " " + count
-	case worst != tally.Untested && tries.With(worst).N() < tries.N():
-		c.Count = "(" + count + ")"
-	}
-	return c
-}
-
-// hasLongerLease reports whether a fault was tried with a longer lease than the user's.
-func (t table) hasLongerLease(k *plan.Kind) bool {
-	return k == plan.LaggingCrash && t.r.Settings.LaggingTTL != t.r.Settings.TTL
-}
-
-// needsLongerLease reports whether lagging replicas broke a lock, but the user's lease ends before a failover.
-func (t table) needsLongerLease(l *tally.Lock) bool {
-	k := plan.LaggingCrash
-	return t.hasLongerLease(k) && l.Cell(k).Worst() == tally.Broke && t.r.Settings.TTL <= l.DownAfter
-}
-
-func (t table) notAtLease() string { return "not at " + duration.Exact(t.r.Settings.TTL) }
-
-// outcomeCell takes the tries with that outcome.
-func (t table) outcomeCell(o tally.Outcome, tries tally.Cell) cell {
-	sum := tries.Sum()
-	if degree, _ := sum.Degree(o, t.r.Settings.Workers); degree != "" {
-		return cell{Text: degree, Tone: costly}
-	}
-	switch o {
-	case tally.Held:
-		return cell{Text: string(o), Tone: good}
-	case tally.Back:
-		return cell{Text: "back in " + duration.Seconds(sum.Longest)}
-	case tally.Down:
-		return cell{Text: string(o), Tone: costly}
-	case tally.Untested:
-		return untestedCell
-	}
-	return cell{Text: string(o), Tone: bad}
 }
 
 func timesCell(n int) cell {
@@ -255,9 +181,12 @@ func withGuard(row *tally.Row) string {
 	return cmp.Or(known[row.Label], "with the guard "+row.Label)
 }
 
-// data says for each guard whether the data stayed right, and whether the work kept going.
+// data says for each guard how much went wrong, and whether the work kept going.
 func (t table) data() []line {
-	all := []line{{Label: "Did the " + dataName(t.r) + " stay right?"}}
+	all := []line{{Label: "Wrong writes"}}
+	if t.r.Settings.IsCounter() {
+		all[0].Label = "Updates lost"
+	}
 	for _, g := range t.guards() {
 		all = append(all, t.guardLine(1, withGuard(g), g, func(row *tally.Row) cell {
 			c := t.dataCell(row)
@@ -272,18 +201,20 @@ func (t table) dataCell(row *tally.Row) cell {
 	tries := tally.Cell(row.Tries)
 	lacksEvidence := row.HasGap() || row.Unseen != nil || row.Error != nil || row.Added == 0 || row.Data != oracle.AnswerOK || len(tries) > 0 && tries.Worst() == tally.Untested
 	switch {
-	case row.WrongWrites > 0 && !t.hasFaults():
-		return cell{Text: fmt.Sprint(row.WrongWrites, " wrong"), Tone: bad}
+	case t.r.Settings.IsCounter() && row.Lost > 0:
+		return cell{Text: fmt.Sprintf("%d of %d", row.Lost, row.Added), Tone: bad}
+	case t.r.Settings.IsCounter() && row.Wrong != nil: // a later write has made up for the loss
+		return cell{Text: "0, but wrong", Tone: bad}
 	case row.WrongWrites > 0 || row.Wrong != nil:
-		return cell{Text: "no", Tone: bad}
+		return cell{Text: fmt.Sprintf("%d of %d", max(row.WrongWrites, 1), row.Added), Tone: bad}
 	case lacksEvidence:
 		return untestedCell
 	case row.IsStuck():
-		return cell{Text: "yes, stuck", Tone: costly}
-	case !row.Guarded && row.TwoHolders > 0:
-		return cell{Text: "by luck", Tone: unclear}
+		return cell{Text: "0, stuck", Tone: costly}
+	case !row.Guarded && (row.TwoHolders > 0 || t.r.IsRandom()): // each guard gets other random faults
+		return cell{Text: "0, by luck", Tone: unclear}
 	}
-	return cell{Text: "yes", Tone: good}
+	return cell{Text: "0"}
 }
 
 // hasFaults is set if the counts of writes mostly measure for how long we left a fault on.
@@ -364,8 +295,10 @@ func (t table) outages() []line {
 			c = cell{Text: notApplicable}
 		case worst == tally.Held:
 			c.Text = "no outage"
+		case worst == tally.Back:
+			c.Text = duration.Seconds(tries.Longest())
 		case worst == tally.Down || worst == tally.Stuck:
-			c.Count = "for " + duration.Seconds(tries.Longest())
+			c.Text += " for " + duration.Seconds(tries.Longest())
 		}
 		return c
 	})

@@ -32,34 +32,24 @@ func heading(r *tally.Result) string {
 	if r.IsRandom() {
 		return fmt.Sprintf("%d workers %s under a lock. %s: %s", s.Workers, what, where, randomTime(r))
 	}
-	var longest time.Duration
-	for _, row := range r.Rows {
-		longest = max(longest, row.Plot.Length, cmp.Or(row.Journal, &tally.Journal{}).To)
+	if r.World == scenario.Local && r.Staging == nil && len(r.Kinds()) > 0 {
+		where += ", Toxiproxy"
 	}
-	length := duration.Exact(longest.Truncate(time.Second))
-	if r.World == scenario.Remote && r.Staging == nil { // there, the runs may have followed each other
-		length += " for each lock and guard"
+	lease := duration.Exact(s.TTL)
+	if all := downAfters(r, 0); all != nil { // the line has no room for the lock
+		return fmt.Sprintf("%d workers %s. %s, lease %s, down-after %s.", s.Workers, what, where, lease, plural.List(all, "or"))
 	}
-	if other := otherDownAfters(r); other != nil { // the line has no room for the lock
-		return fmt.Sprintf("%d workers %s. %s, %s, lease %s, down-after %s.", s.Workers, what, where, length, duration.Exact(s.TTL), plural.List(other, "or"))
-	}
-	return fmt.Sprintf("%d workers %s under a lock. %s, %s, lease %s.", s.Workers, what, where, length, duration.Exact(s.TTL))
+	return fmt.Sprintf("%d workers %s under a lock. %s, lease %s.", s.Workers, what, where, lease)
 }
 
-// otherDownAfters returns those of the table that differ from the year's. With the same lease in both, a reader would
-// take them for equal.
-func otherDownAfters(r *tally.Result) (others []string) {
-	y := r.Year
-	if y == nil || y.DownAfter == 0 || y.TTL != r.Settings.TTL {
-		return nil
-	}
+// downAfters returns those of the locks whose cells have times, or whose lease is that of the year. It leaves out one.
+func downAfters(r *tally.Result, except time.Duration) (all []string) {
 	for _, l := range r.Locks() {
-		differs := l.DownAfter > 0 && l.DownAfter != y.DownAfter
-		if words := duration.Exact(l.DownAfter); differs && !slices.Contains(others, words) {
-			others = append(others, words)
+		if l.DownAfter > 0 && l.DownAfter != except && (l.HasOwnTimeouts || r.Year != nil && r.Year.TTL == r.Settings.TTL) {
+			all = append(all, duration.Exact(l.DownAfter))
 		}
 	}
-	return others
+	return slices.DeleteFunc(all, seenBefore())
 }
 
 func dataName(r *tally.Result) string {
@@ -114,6 +104,7 @@ func problems(r *tally.Result) (all, accepted []string) {
 	for _, l := range r.Locks() {
 		for _, m := range l.Mistakes() {
 			switch {
+			case m.IsStock && slices.Contains(tableOf(r).faultCell(l, plan.LateCommand).Notes, stockRedsync):
 			case m.IsStock:
 				accepted = append(accepted, fmt.Sprintf("%s has %s, which does not fail the test. %s", l.Name, m.Name, knownBug(m)))
 			case r.Accepts(m):
@@ -162,6 +153,8 @@ func knownBug(m tally.Mistake) string {
 	switch {
 	case m.Known == "":
 		return ""
+	case strings.Contains(m.Known, "/"):
+		return "It is the known bug " + m.Known + ": see docs/bugs.md."
 	case m.IsStock:
 		return "It is the known bug " + m.Known + " of stock redsync. " + remedies.Redsync
 	}

@@ -25,6 +25,10 @@ type Kind struct {
 	Moves bool
 	// Alone is set if each try needs new servers, and so a round of its own.
 	Alone bool
+	// Leads is set if the fault comes just before the hold that it aims at. The workers then take fixed turns.
+	Leads bool
+	// Of is set if the kind is only a worse moment for another one. It shares that row, and comes with its name.
+	Of *Kind
 	// Needs says which locks the kind applies to.
 	Needs string
 
@@ -53,12 +57,12 @@ var (
 		lasts: itsSize, specs: holderCrash,
 	}
 	Restart = withoutAddress(Kind{
-		Name: "restart", Row: "a server restarts, disk lost", Noun: "restart without data", Did: "restarted without its data", Default: true,
+		Name: "restart", Row: "a server restarts empty", Noun: "restart without data", Did: "restarted without its data", Default: true,
 		About: "A server with the lock is killed, and comes back without its disk.",
 		size:  restartDelay, lasts: throughHold, specs: restart,
 	})
 	MinorityRestart = afterMinorityCut(Kind{
-		Name: "minority-restart", Row: "bare majority, then disk lost", Did: "restarted without its data while the holder had a bare majority",
+		Name: "minority-restart", Row: "bare majority, then restart", Did: "restarted without its data while the holder had a bare majority",
 		Noun:  "restart with a bare majority",
 		About: "A minority of the servers is unreachable when the holder asks for the lock. Then a server with the lock restarts without its disk.",
 	}, Restart)
@@ -75,7 +79,7 @@ var (
 		About: "A minority of the servers is unreachable when the holder asks for the lock. Then the clock of a server with the lock jumps forward.",
 	}, ClockJump)
 	Crash = withoutAddress(Kind{
-		Name: "crash", Row: "a server dies", Noun: "dead server", Did: "died", Default: true, Repaired: true, Replaces: true, Silences: true,
+		Name: "crash", Row: "a machine dies", Noun: "dead server", Did: "died", Default: true, Repaired: true, Replaces: true, Silences: true,
 		About: "The machine of a server with the lock dies, with its Sentinel, and answers nothing. It stays down until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
 		size:  beyondHold, lasts: untilRepair, specs: crash,
 	})
@@ -91,6 +95,13 @@ var (
 		About: "A server with the lock stops, with its Sentinel, and its connections stay open. It hangs until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
 		size:  beyondHold, lasts: untilRepair, specs: serverPause,
 	})
+	WakingMaster = &Kind{
+		Name: "waking-master", Row: "a master hangs, and wakes", Noun: "master that wakes in its failover", Did: "hung until a replica was promoted",
+		Default: true, Alone: true, Leads: true, Of: ServerPause,
+		About: "The master hangs just before an acquire. It wakes when a replica has been promoted, and before the clients know that.",
+		Needs: "Sentinels", appliesTo: func(on Target) bool { return on.HasSentinel },
+		size: beyondHold, lasts: throughFailover, specs: wakingMaster,
+	}
 	Delay = &Kind{
 		Name: "delay", Row: "a server is slow", Noun: "slow server", Did: "was slow", Repaired: true,
 		About: "Toxiproxy slows down the links to a server with the lock, by a fiftieth of a lease each way, up to 50 ms.",
@@ -102,6 +113,18 @@ var (
 		About: "One side has the holder and a server with the lock, and the other side has all the rest. The split lasts until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
 		size:  beyondHold, lasts: untilRepair, specs: partition,
 	})
+	PlannedFailover = &Kind{
+		Name: "planned-failover", Row: "a planned failover", Noun: "planned failover", Did: "was replaced on command",
+		Default: true, Repaired: true, Alone: true, Leads: true,
+		About: "Nothing fails, but an operator replaces the master or leader, as Helm charts do whenever its pod stops. With Sentinels, a worker asks just after the promotion.",
+		Needs: "servers that can replace a master, such as sentinel. Behind one address, use demoted", appliesTo: func(on Target) bool { return on.FailsOver && !on.OneAddress },
+		size: beyondHold, lasts: throughFailover, specs: plannedFailover,
+	}
+	LateCommand = &Kind{
+		Name: "late-command", Row: "a lock command arrives late", Noun: "late lock command", Default: true, Repaired: true, Alone: true, Leads: true,
+		About: "The network delays a script of a refused try until the same worker has the lock. Then it delays a release until the next worker has the lock.",
+		size:  beyondLease, lasts: func(_ Fault, t Times) time.Duration { return t.Timeout + t.TTL + 2*t.Hold() }, specs: lateCommand,
+	}
 )
 
 // The kinds that move an address. Their names are the ways of the fault failover.
@@ -120,7 +143,7 @@ func withoutAddress(k Kind) *Kind {
 }
 
 func afterMinorityCut(k Kind, then *Kind) *Kind {
-	k.Default = true
+	k.Default, k.Of = true, then
 	k.Needs = "a lock with at least three servers, such as redlock"
 	k.appliesTo = func(on Target) bool { return on.HasMinority && !on.OneAddress }
 	k.size = then.size
@@ -145,8 +168,8 @@ func moving(name, with, about string) *Kind {
 // Kinds returns all kinds, in the order of an answer.
 func Kinds() []*Kind {
 	return []*Kind{
-		Pause, LateWrite, HolderCrash, Restart, MinorityRestart, ClockJump, MinorityClock, Crash, LaggingCrash, ServerPause, Delay, Partition,
-		Dropped, Demoted, Silent, TwoPrimaries,
+		Pause, LateWrite, HolderCrash, Restart, MinorityRestart, ClockJump, MinorityClock, Crash, LaggingCrash, ServerPause, WakingMaster,
+		Delay, Partition, PlannedFailover, LateCommand, Dropped, Demoted, Silent, TwoPrimaries,
 	}
 }
 
@@ -166,6 +189,9 @@ func (k *Kind) AppliesTo(on Target) bool { return k.appliesTo == nil || k.applie
 
 // Lasts reports whether the kind shares its round, and keeps a server in trouble until we repair it.
 func (k *Kind) Lasts() bool { return k.Repaired && !k.OfHolder && !k.Alone }
+
+// HasWatchedRound reports whether a further round of its own shows the outage of the kind.
+func (k *Kind) HasWatchedRound() bool { return k.Alone && k != WakingMaster && k != LateCommand }
 
 // WithBareMajority returns the kind that differs from k only in that its holder has a bare majority, or nil.
 func (k *Kind) WithBareMajority() *Kind {
@@ -193,6 +219,8 @@ func restartDelay(t Times) (least, most time.Duration) { return t.Restart, t.Res
 func itsSize(f Fault, _ Times) time.Duration { return f.Size }
 
 func throughHold(f Fault, t Times) time.Duration { return max(f.Moment+f.Size, f.hold(t)) }
+
+func throughFailover(f Fault, t Times) time.Duration { return t.Failover/2 + f.hold(t) }
 
 // untilRepair is the time of a lock that has no failover, and does not come back by itself.
 func untilRepair(f Fault, t Times) time.Duration {

@@ -14,14 +14,19 @@ import (
 
 // Target describes the servers of one lock.
 type Target struct {
-	HasMinority bool // it works without some of its servers
-	HasVotes    bool // its servers are independent Redis, and a holder needs a majority of them
-	HasReplicas bool // its servers are Redis, and copy the expiry of a lock from their master
-	HasSentinel bool
-	IsRedis     bool
-	HasPeers    bool // its servers have links to each other
-	HasOperator bool // a command can replace its master or leader
-	FailsOver   bool // another server takes the place of a master or leader
+	HasMinority  bool // it works without some of its servers
+	HasVotes     bool // its servers are independent Redis, and a holder needs a majority of them
+	HasReplicas  bool // its servers are Redis, and copy the expiry of a lock from their master
+	HasSentinel  bool
+	IsRedis      bool
+	HasPeers     bool // its servers have links to each other
+	HasOperator  bool // a command can replace its master or leader
+	PausesWrites bool // its master takes no writes during a planned failover
+	FailsOver    bool // another server takes the place of a master or leader
+	// SparesSentinel is set if a server dies and hangs without the Sentinel on its machine. Otherwise the client may need
+	// the time Leaves to turn to another Sentinel.
+	SparesSentinel bool
+	Leaves         time.Duration
 	// EndsWithConnection is set if a lock may end as soon as its connection does.
 	EndsWithConnection bool
 	// HasDisk is set if a server must lose its files to restart empty. Down is how long a restart takes at least.
@@ -43,7 +48,7 @@ func (f Fault) Specs(try int, t Times, on Target) []faults.Spec {
 	specs[0].OnAll = on.HasVotes && f.Kind.WithBareMajority() != nil
 	for i := range specs {
 		s := &specs[i]
-		s.Row, s.Try, s.Watch = f.Kind.Name, try, f.IsWatched
+		s.Row, s.Try, s.Watch = f.Kind.Name, try+s.Try, s.Watch || f.IsWatched
 		// The PING at the end of a fault of links may fail, because a Sentinel closes the connections of a server
 		// that it demotes. The fault has had its effect anyway. One without an effect stays unproved.
 		s.Optional = slices.Contains([]string{"partition", "hold", "reset", "delay"}, s.Kind)
@@ -88,7 +93,10 @@ func (f Fault) untilRival(s spec, t Times, on Target) spec {
 	if f.IsWatched {
 		linger, longest = t.watch(f.Kind)
 	}
-	if on.HasSentinel && slices.Equal(s.Nodes, machine) { // a worker that writes again has left the silent master
+	if slices.Equal(s.Nodes, machine) {
+		longest += on.Leaves
+	}
+	if on.HasSentinel && s.Hosts == nil { // a worker that writes again has left the silent master
 		linger = min(linger, t.linger()+t.Rest)
 	}
 	if on.FailsOver {
@@ -168,12 +176,21 @@ func clockJump(f Fault, t Times, on Target) []spec {
 	return specs
 }
 
+// machine returns the target of a death or a hang. In a stretched try, rivals that wait for a lost Sentinel would miss
+// a lost lock.
+func (f Fault) machine(on Target) []string {
+	if on.HasSentinel && f.IsWatched && !on.SparesSentinel {
+		return machine
+	}
+	return holder
+}
+
 func crash(f Fault, t Times, on Target) []spec {
-	return []spec{f.untilRival(spec{Kind: "crash-node", Nodes: machine, Silent: true, Settle: on.HasSentinel}, t, on)}
+	return []spec{f.untilRival(spec{Kind: "crash-node", Nodes: f.machine(on), Silent: true, Settle: on.HasSentinel}, t, on)}
 }
 
 func serverPause(f Fault, t Times, on Target) []spec {
-	return []spec{f.untilRival(spec{Kind: "pause-node", Nodes: machine, Settle: on.HasSentinel}, t, on)}
+	return []spec{f.untilRival(spec{Kind: "pause-node", Nodes: f.machine(on), Settle: on.HasSentinel}, t, on)}
 }
 
 // laggingCrash cuts the replicas off before the first grant, see Start. A later cut could leave them the lock of an
@@ -187,20 +204,12 @@ func laggingCrash(f Fault, t Times, on Target) []spec {
 	f.At /= 2                         // the first holder, because with long work, the second could come after the lag
 	death := spec{Kind: "crash-node"} // rivals that hang at a silent machine would hide the second holder
 	if f.IsWatched {
-		death.Nodes, death.Silent = machine, true
+		death.Nodes, death.Silent = f.machine(on), true
 	}
 	return []spec{
 		{Kind: "cut-replication", Nodes: []string{"replicas"}, From: faults.At(0), For: duration(lag)},
 		f.untilRival(death, t, on),
 	}
-}
-
-// Start returns how long the workers must wait before their first acquire.
-func (f Fault) Start() time.Duration {
-	if f.Kind == LaggingCrash {
-		return f.At / 2
-	}
-	return 0
 }
 
 func delay(f Fault, t Times, on Target) []spec {

@@ -21,6 +21,10 @@ type Tries struct {
 	Unanswered time.Duration   `json:"unanswered,omitempty"`
 	// ShutOut is set if the work was down, and a worker did no job from the strike to the repair.
 	ShutOut bool `json:"shut_out,omitempty"`
+	// Saw says what the client gave a worker that was still late at the repair. Hung is set if a call had waited for most
+	// of the fault then, without an error.
+	Saw  string `json:"saw,omitempty"`
+	Hung bool   `json:"hung,omitempty"`
 	releasedDegrees
 	// Run is the folder of the worst try, or of the first that broke. Detail is what the first fault has reported.
 	Run    string `json:"run"`
@@ -67,6 +71,9 @@ func (t *Tries) add(more Tries) {
 	t.Longest = max(t.Longest, more.Longest)
 	t.Unanswered = max(t.Unanswered, more.Unanswered)
 	t.ShutOut = t.ShutOut || more.ShutOut
+	if t.Saw == "" {
+		t.Saw, t.Hung = more.Saw, more.Hung
+	}
 	t.raise(more.releasedDegrees)
 	t.Outages = append(slices.Clip(t.Outages), more.Outages...)
 	t.Outages = t.Outages[:min(len(t.Outages), mostOutages)]
@@ -118,7 +125,8 @@ func (c Cell) lacksEvidence() bool {
 		return false
 	}
 	cameTooLate := slices.ContainsFunc(stretched, func(t Tries) bool { return t.Reason == HoldEnded })
-	return cameTooLate || stretched.With(Untested).N() == stretched.N() || c.WorstWork() == Untested
+	lacksWork := c.WorstWork() == Untested && c[0].Kind != plan.WakingMaster.Name // the other hangs show that
+	return cameTooLate || stretched.With(Untested).N() == stretched.N() || lacksWork
 }
 
 // Deciding returns the tries among which an outcome counts: those that look for a second holder, or else those that
@@ -207,6 +215,8 @@ func (c Cell) Explain() string {
 		return "the servers lost the lock, but only after the holder had finished, just before the end of its lease. Use a longer --ttl"
 	case NotBare:
 		return "the holder got more than a bare majority, although we had cut off the other servers" + t.Detail
+	case MissedMoment:
+		return "the client knew the new master before its worker asked. Use a less busy machine"
 	case NoRepair:
 		return "chaos could not repair its own fault"
 	case Interrupted:

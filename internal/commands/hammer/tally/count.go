@@ -14,6 +14,7 @@ import (
 	"lockchaos/checker/outage"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/engine/libraries/bugs"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 )
@@ -41,6 +42,8 @@ type Run struct {
 	// machineTime is the time of the faults, summed over the machines.
 	machineTime time.Duration
 	redsync     redsyncUse
+	// listed has the known bugs of a library that runs with its defaults.
+	listed []*bugs.Bug
 }
 
 // RandomAbout marks the scenario of a random round, which may have no fault.
@@ -58,7 +61,7 @@ func RunOf(h *history.History, s *scenario.Scenario) Run {
 	outlastsLease := func(work locks.Duration) bool { return outage.MayOverrun(work.D(), s.Lock.TTL.D()) }
 	return Run{
 		History: h, HasOneServer: servers == 1, mayOverrun: slices.ContainsFunc(s.Workload.Work, outlastsLease), redsync: redsyncUseOf(s.Lock),
-		isRandom: s.About == RandomAbout || isNamedAfterCause, machineTime: s.Workload.For.D() * time.Duration(s.Hosts+servers),
+		listed: listedBugs(s), isRandom: s.About == RandomAbout || isNamedAfterCause, machineTime: s.Workload.For.D() * time.Duration(s.Hosts+servers),
 	}
 }
 

@@ -66,15 +66,24 @@ func (c *analyser) moveBareMajorities() {
 	}
 }
 
-// wasTried reports whether the run came as far as the fault.
-func (f *fault) wasTried() bool { return f.parts[0].Steps[0].Fault.Step != history.FaultMissed }
+// wasTried reports whether the run came as far as the fault. A lock that acquires without a script has none to delay.
+func (f *fault) wasTried() bool {
+	hasNoScript := f.kind == plan.LateCommand && f.hold() == Stretched && !f.tookEffect() && f.flaw().Fault.Step == history.FaultIdle
+	return f.parts[0].Steps[0].Fault.Step != history.FaultMissed && !hasNoScript
+}
 
 // holder returns the grant that the fault has met, or nil.
 func (f *fault) holder(grants []*facts.Grant) *facts.Grant {
-	for _, g := range slices.Backward(grants) {
-		if g.Ret().Seq < f.strike().Start.Seq && (!f.kind.OfHolder || f.struck(g)) {
-			return g
+	start := f.strike().Start.Seq
+	for i, g := range slices.Backward(grants) {
+		if g.Ret().Seq > start || f.kind.OfHolder && !f.struck(g) {
+			continue
 		}
+		isOver := len(g.Releases) > 0 && g.Releases[0].Call.Seq < start
+		if f.kind == plan.LateCommand || f.kind.Leads && isOver { // it aims at the next hold
+			return cmp.Or(grants[i+1 : min(i+2, len(grants))]...)
+		}
+		return g
 	}
 	return nil
 }
@@ -155,7 +164,7 @@ func (f *fault) struck(g *facts.Grant) bool {
 // isHindered reports whether this machine took a third of the lease from the rivals of a struck holder: a server
 // needed that long to restart, or a process waited that long. It does not look at the result.
 func (c *analyser) isHindered(f *fault) bool {
-	if f.kind.OfHolder || !f.tookEffect() {
+	if f.kind.OfHolder || f.kind.Leads || !f.tookEffect() {
 		return false
 	}
 	strike, most := f.strike(), c.ttl()/3

@@ -8,6 +8,8 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/accept"
+	"lockchaos/internal/engine/libraries/bugs"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/duration"
 )
@@ -150,6 +152,25 @@ func (c *analyser) mistakeOf(f checker.Finding) Mistake {
 	if c.redsync != noRedsync && f.Cause == checker.CauseStaleMessage {
 		m.Known, m.IsStock = "late-release", c.redsync == stockRedsync
 	}
+	return c.asListed(m)
+}
+
+func listedBugs(s *scenario.Scenario) []*bugs.Bug {
+	if len(s.Lock.Settings) > 0 {
+		return nil
+	}
+	return bugs.OfHost(s.Lock.Command, len(s.DataNodes()), bugs.Unchecked)
+}
+
+// asListed names a library's known bug if a fault has aimed at the moment that shows it. The user cannot fix that.
+func (c *analyser) asListed(m Mistake) Mistake {
+	isShown := func(name string) bool { return slices.Contains(accept.Findings(name), m.Name) }
+	i := slices.IndexFunc(c.listed, func(b *bugs.Bug) bool {
+		return slices.ContainsFunc(b.Shows, isShown) || strings.ReplaceAll(b.Finding, "/", "-") == m.Name
+	})
+	if i >= 0 && len(c.faults) > 0 && c.faults[0].kind.Leads {
+		m.Known, m.IsStock = c.listed[i].Library.Name+"/"+c.listed[i].Name(), true
+	}
 	return m
 }
 
@@ -171,10 +192,14 @@ func (c *analyser) addTwoLeases(n *Counts, x *conflict) {
 }
 
 func addByName(all *[]Mistake, m Mistake) (isNew bool) {
-	if slices.ContainsFunc(*all, func(old Mistake) bool { return old.Name == m.Name }) {
+	switch i := slices.IndexFunc(*all, func(old Mistake) bool { return old.Name == m.Name }); {
+	case i < 0:
+		*all = append(*all, m)
+	case (*all)[i].IsStock && !m.IsStock: // a known bug hides no other of its name
+		(*all)[i] = m
+	default:
 		return false
 	}
-	*all = append(*all, m)
 	return true
 }
 

@@ -106,14 +106,6 @@ const (
 	partlyDown Outcome = "partly-down"
 )
 
-// ReleasedLegend explains the outcomes that a result that counts standstills defines differently.
-var ReleasedLegend = map[Outcome]string{
-	Back:       "back in: the work stopped, and each worker had service again within that time.",
-	partlyDown: "N of M down: that many workers had no service until we repaired the fault.",
-	slow:       "N× slower: each job took that much longer until we repaired the fault.",
-	Down:       "down: nobody could work until we repaired the fault.",
-}
-
 // releasedDegrees are the highest numbers of some tries that were slow or partly down.
 type releasedDegrees struct {
 	WorkersDown int     `json:"workers_down,omitempty"`

@@ -144,6 +144,8 @@ type Setup struct {
 	HasShortTimers bool `json:"short_timers,omitempty"`
 	// HasOwnSettings is set if the servers have :stock or the user's settings.
 	HasOwnSettings bool `json:"own_settings,omitempty"`
+	// HasOwnTimeouts is set if the user has chosen the lease or the down-after.
+	HasOwnTimeouts bool `json:"own_timeouts,omitempty"`
 	// Client is the library that talks to Redis, if we know it.
 	Client string `json:"client,omitempty"`
 	// Voters is the number of servers of a lock that needs a majority of them.

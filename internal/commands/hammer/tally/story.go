@@ -36,6 +36,9 @@ func (c *analyser) struckServer(f *fault) string {
 	if f.kind.Moves {
 		return "There was " + One(f.kind.Noun)
 	}
+	if f.kind == plan.LateCommand {
+		return "The network delayed a lock command"
+	}
 	if f.kind == plan.Partition {
 		return "The network split"
 	}

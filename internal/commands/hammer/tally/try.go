@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
+	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/history"
 )
 
@@ -52,6 +53,7 @@ const (
 	SlowMachine   Reason = "slow-machine"    // this machine left the rivals no time
 	HoldEnded     Reason = "hold-ended"      // the fault took the lock only after the holder had finished
 	NotBare       Reason = "not-bare"        // the holder had more servers than a bare majority
+	MissedMoment  Reason = "missed-moment"   // the holder asked only when its client knew the new master
 	NoRepair      Reason = "no-repair"       // our own repair failed
 	Interrupted   Reason = "interrupted"
 )
@@ -66,10 +68,15 @@ type Try struct {
 	// StuckFence is set if the work was stuck only because the fence refused each holder.
 	StuckFence bool   `json:"stuck_fence,omitempty"`
 	Reason     Reason `json:"reason,omitempty"`
+	// Condition is a sentence that says what a try needed besides its fault to break the lock, or "".
+	Condition string `json:"condition,omitempty"`
 }
 
 // SeeksTwoHolders reports whether the try gives a second holder the time to appear.
-func (t Try) SeeksTwoHolders() bool { return t.Hold != Usual || KindNamed(t.Kind).Lasts() }
+func (t Try) SeeksTwoHolders() bool {
+	k := KindNamed(t.Kind)
+	return t.Hold != Usual || k.Lasts() || k == plan.LateCommand
+}
 
 // try derives the result of a try. end is the start of the next try, or the end of the run.
 func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
@@ -83,6 +90,9 @@ func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
 	switch {
 	case f.broke && t.Reason != NoEffect:
 		t.Outcome, t.Reason = Broke, ""
+		if f.kind == plan.Crash && f.hold() == Usual && t.Work == Down {
+			t.Condition = "Only if the machine comes back while a client still waits for it."
+		}
 	case t.Outcome == Held || t.Outcome == Back: // these say that the lock kept its rivals out
 		t.Reason = c.doubtAbout(f, t.Work, late)
 	}
@@ -114,7 +124,7 @@ func (c *analyser) followsOverrun(f *fault) bool {
 // hidesOutage reports whether a stretched hold may have kept workers waiting who would otherwise have met the fault. In
 // a round of its own, a try shows its outage if the hold kept nobody out, or if workers never came back.
 func (c *analyser) hidesOutage(f *fault) bool {
-	return f.hold() == Stretched && !(f.kind.Alone && (f.broke || c.hasStrandedWorker()))
+	return f.hold() == Stretched && !(f.kind.HasWatchedRound() && (f.broke || c.hasStrandedWorker()))
 }
 
 // doubtAbout says why a try without two holders is no evidence, or returns "".
@@ -125,7 +135,7 @@ func (c *analyser) doubtAbout(f *fault, work Outcome, late period) Reason {
 		return NotSeen
 	case c.worksWithoutServer():
 		return NoServer
-	case f.hold() == Usual: // the stretched try looks for a second holder
+	case !f.seeksTwoHolders(), f.hold() == Usual && !f.kind.Leads: // the stretched try looks for a second holder
 		return ""
 	case c.isHindered(f) && !c.wasHeard(g, f.strike().Proved.T):
 		return SlowMachine
@@ -134,7 +144,10 @@ func (c *analyser) doubtAbout(f *fault, work Outcome, late period) Reason {
 	case f.kind.Prepares() && !f.kind.Alone && c.r.Quorum() > 1 && g.Servers() > c.r.Quorum():
 		return NotBare
 	}
-	window := period{From: f.strike().Start.T, To: c.holds[g.Index].EndT}
+	if c.hasMissedOldMaster(f, g) {
+		return MissedMoment
+	}
+	window := period{From: max(f.strike().Start.T, g.Got()), To: c.holds[g.Index].EndT}
 	if f.kind.OfHolder { // the lock of a dead holder must keep rivals out until it ends
 		window.To = max(window.To, late.To, g.Got()+c.ttl())
 	}
@@ -147,6 +160,16 @@ func (c *analyser) doubtAbout(f *fault, work Outcome, late period) Reason {
 		return AskedNoServer
 	}
 	return ""
+}
+
+// hasMissedOldMaster reports whether the acquire that should meet a promotion went straight to the new master.
+func (c *analyser) hasMissedOldMaster(f *fault, g *facts.Grant) bool {
+	const straight = 125 * time.Millisecond
+	strike := f.strike()
+	isAimed := f.kind.Leads && f.kind != plan.LateCommand && g.Call().Seq > strike.Proved.Seq
+	hasTried := slices.ContainsFunc(c.lock.Acquires, func(o *facts.Op) bool { return strike.Proved.Seq < o.Call.Seq && o.Call.Seq < g.Call().Seq })
+	isOnOldMaster := func(t *facts.Tenure) bool { return slices.Contains(strike.Targets, t.Node) && !facts.ByNobody(t.Set) }
+	return isAimed && !hasTried && g.Acquire.Took() < straight && !slices.ContainsFunc(g.Tenures, isOnOldMaster)
 }
 
 // wasLostAfterHold reports whether a rival got the lock within the lease of a holder, whose release had reached no

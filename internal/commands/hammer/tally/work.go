@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
+	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/history"
 	"lockchaos/internal/history/tolerance"
 )
@@ -34,8 +35,11 @@ func (c *analyser) workIn(f *fault, end time.Duration) (Tries, period) {
 		t.Work, t.StuckFence = Stuck, true
 	case isLast && c.ending.isStuck:
 		t.Work = Stuck
+	case c.costsOnlyALease(f, o):
+		t.Work = Held
 	case c.isDown(f, o):
 		t.Work, t.ShutOut = Down, c.hasShutOut(f)
+		t.Saw, t.Hung = c.meter.Saw(c.repairOf(f.strike())), c.hasHungCall(f)
 	case !c.hasWorked(struck, end):
 		return untested(NoRival), o.Period
 	case t.Longest >= tolerance.LeastOutage(c.ttl()):
@@ -44,6 +48,14 @@ func (c *analyser) workIn(f *fault, end time.Duration) (Tries, period) {
 		t.Work = Held
 	}
 	return t, o.Period
+}
+
+// costsOnlyALease reports whether a holder that did not release has stopped the work for at most its lease and a second.
+// No lock with a lease does better.
+func (c *analyser) costsOnlyALease(f *fault, o outage.Outage) bool {
+	most, struck := c.ttl()+outage.Grace, f.strike().Start.T
+	hasResumed := len(c.meter.HoldsIn(period{From: struck, To: struck + most})) > 0
+	return (f.kind == plan.HolderCrash || f.kind == plan.LateCommand) && hasResumed && o.Lost <= most
 }
 
 // isDown reports whether a worker was still late when we repaired a fault, or never came back from a failover.
@@ -73,6 +85,14 @@ func (c *analyser) hasShutOut(f *fault) bool {
 		served[h.Grant.Host] = true
 	}
 	return len(served) < c.meter.Workers
+}
+
+// hasHungCall reports whether a call of a worker on the large side had waited for most of a fault when we repaired it.
+func (c *analyser) hasHungCall(f *fault) bool {
+	struck, repair := f.strike().Start.T, c.repairOf(f.strike())
+	return slices.ContainsFunc(c.r.Ops, func(o *facts.Op) bool {
+		return o.Call.T < (struck+repair)/2 && c.r.ReturnTime(o) >= repair && !slices.Contains(f.strike().SmallSide(c.r), o.Call.Host)
+	})
 }
 
 func (c *analyser) hasStrandedWorker() bool {

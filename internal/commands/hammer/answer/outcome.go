@@ -1,0 +1,140 @@
+package answer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/duration"
+)
+
+// This file words the cell of a fault, with its conditions.
+
+// moments returns the kinds that share the row of a kind, itself first.
+func (t table) moments(l *tally.Lock, k *plan.Kind) []*plan.Kind {
+	worse := slices.DeleteFunc(t.r.Kinds(), func(m *plan.Kind) bool { return m.Of != k || !l.Applies(m) })
+	return append([]*plan.Kind{k}, worse...)
+}
+
+// faultCell shows the worst outcome of all moments of a fault.
+func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
+	if !l.Applies(k) {
+		return cell{Text: notApplicable}
+	}
+	if !t.r.HasTries() {
+		rate := l.Rate(k)
+		return cell{Text: fmt.Sprintf("broke %d of %d", rate.N, rate.Of), Tone: map[bool]document.Tone{true: bad}[rate.N > 0]}
+	}
+	// An untested moment may hide two holders, so no good outcome stands for it.
+	order := slices.Insert(slices.Clone(tally.WorstFirst), slices.Index(tally.WorstFirst, tally.Back), tally.Untested)
+	rank := func(m *plan.Kind) int { return slices.Index(order, l.Cell(m).Worst()) }
+	m := slices.MinFunc(t.moments(l, k), func(a, b *plan.Kind) int { return rank(a) - rank(b) })
+	worst := l.Cell(m).Worst()
+	tries := l.Cell(m).Deciding(worst).With(worst)
+	c := t.outcomeCell(worst, tries)
+	if worst == tally.Back && !l.HasOwnTimeouts && !t.r.CountsStandstills() { // our short timeouts would flatter
+		c.Text = "recovers"
+	}
+	c.kind, c.Notes = m, t.conditionsOf(l, m, tries)
+	return c
+}
+
+// outcomeCell takes the tries with that outcome.
+func (t table) outcomeCell(o tally.Outcome, tries tally.Cell) cell {
+	sum := tries.Sum()
+	if degree, _ := sum.Degree(o, t.r.Settings.Workers); degree != "" {
+		return cell{Text: degree, Tone: costly}
+	}
+	switch o {
+	case tally.Broke:
+		return cell{Text: "two holders", Tone: bad}
+	case tally.Held:
+		return cell{Text: "ok", Tone: good}
+	case tally.Back:
+		return cell{Text: "back in " + duration.Seconds(sum.Longest)}
+	case tally.Down:
+		return cell{Text: string(o), Tone: costly}
+	case tally.Untested:
+		return untestedCell
+	}
+	return cell{Text: string(o), Tone: bad}
+}
+
+// conditionsOf returns what some tries of one outcome needed besides their fault.
+func (t table) conditionsOf(l *tally.Lock, k *plan.Kind, tries tally.Cell) (all []string) {
+	if len(tries) == 0 {
+		return nil
+	}
+	broke := tries[0].Outcome == tally.Broke
+	if broke && !slices.ContainsFunc(tries, func(x tally.Tries) bool { return x.Condition == "" }) {
+		all = append(all, tries[0].Condition)
+	}
+	switch {
+	case broke && t.hasLongerLease(k):
+		all = append(all, "Only if the lease outlasts the failover. Seen at "+duration.Exact(t.r.Settings.LaggingTTL)+".")
+		if work := l.Cell(k).WorstWork(); work == tally.Down || work == tally.Stuck {
+			all = append(all, "The work was "+string(work)+", too.")
+		}
+	case k.Of != nil && k.Of.WithBareMajority() == k && l.Voters > 0:
+		all = append(all, fmt.Sprintf("Only if the holder has just %s of %s servers.", inWords(l.Voters/2+1), inWords(l.Voters)))
+	case k.Of != nil && k.Of.WithBareMajority() == k:
+		all = append(all, "Only if a minority of the servers is cut off, too.")
+	case l.OnSilence() == tally.RedsyncWaits && (k.Silences && tries[0].Outcome.NeedsRepair() || broke && k == plan.LateCommand):
+		all = append(all, stockRedsync)
+	}
+	return all
+}
+
+const stockRedsync = "With stock redsync. Our recipe cures it: see docs/redsync.md."
+
+func inWords(servers int) string {
+	if words := strings.Fields("no one two three four five six seven"); servers < len(words) {
+		return words[servers]
+	}
+	return fmt.Sprint(servers)
+}
+
+// hasLongerLease reports whether a fault was tried with a longer lease than the user's.
+func (t table) hasLongerLease(k *plan.Kind) bool {
+	return k == plan.LaggingCrash && t.r.Settings.LaggingTTL != t.r.Settings.TTL
+}
+
+// footnotes are the conditions of a table, in the order of their first cells.
+type footnotes []string
+
+func footnotesOf(blocks ...[]line) (all footnotes) {
+	for _, l := range slices.Concat(blocks...) {
+		for _, c := range l.Cells {
+			all = append(all, c.Notes...)
+		}
+	}
+	return slices.DeleteFunc(all, seenBefore())
+}
+
+// marks returns the signs of some conditions. If a table has more conditions than signs, they are numbers.
+func (all footnotes) marks(conditions ...string) (text string) {
+	signs := []string{"*", "†", "‡", "§"}
+	for _, c := range conditions {
+		if i := slices.Index(all, c); len(all) <= len(signs) {
+			text += signs[i]
+		} else {
+			text += fmt.Sprintf("(%d)", i+1)
+		}
+	}
+	return text
+}
+
+// footnotes stand below the first table.
+func (t table) footnotes() (lines []string) {
+	all := footnotesOf(t.blocks()...)
+	for _, condition := range all {
+		lines = append(lines, all.marks(condition)+" "+condition)
+	}
+	if t.r.IsRandom() {
+		lines = append(lines, "A cell counts the incidents in the runs of all guards. The counts rank no lock: a slower one does fewer jobs, so fewer faults hit a holder. Staged faults choose a lock.")
+	}
+	return slices.Concat(lines, t.clients(), t.byValue(changedDefaults))
+}
