@@ -62,6 +62,24 @@ func HasTwoHolders(r *facts.Run) bool {
 	return slices.ContainsFunc(r.Locks, func(l *facts.Lock) bool { return len(overlaps(r, l)) > 0 })
 }
 
+// HadCompany returns each grant during which a later one also had the lock. With whenLate, that includes a holder that
+// was still at work, although it then noticed its loss and skipped its write: work outside the resource has run twice.
+func HadCompany(r *facts.Run, whenLate bool) map[*facts.Grant]bool {
+	all := map[*facts.Grant]bool{}
+	for _, l := range r.Locks {
+		for _, p := range overlaps(r, l) {
+			all[p.first] = true
+		}
+		grants := slices.SortedFunc(slices.Values(l.Grants), func(a, b *facts.Grant) int { return cmp.Compare(a.Got(), b.Got()) })
+		for i := 1; whenLate && r.Permits() == 1 && i < len(grants); i++ {
+			if first := grants[i-1]; len(first.Releases) > 0 && grants[i].Got() < first.Releases[0].Call.T {
+				all[first] = true
+			}
+		}
+	}
+	return all
+}
+
 // pair has two grants that had the lock at once. For a wrong write without an overlap, it has only first.
 type pair struct{ first, rival *facts.Grant }
 

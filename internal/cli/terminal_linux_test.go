@@ -75,5 +75,5 @@ func TestASmallTerminalShowsProgressAndThenTheDecision(t *testing.T) {
 	beforeTheYear, _, _ := strings.Cut(strings.Join(strings.Fields(strings.Join(live, " ")), " "), "Simulating a year")
 	contains(t, "the frames", beforeTheYear, "the holder is paused two holders two holders two holders", "Fault: a server restarts")
 	last := strings.Join(strings.Fields(strings.Join(answer[max(0, len(answer)-rows):], " ")), " ")
-	contains(t, "the last screen", last, "minutes of outage", "Guard the data with a version number", "Take one Redis", "to replace, take Sentinel", "hammer.html")
+	contains(t, "the last screen", last, "minutes of outage", "Guard the data with a version number", "Take Sentinel", "take one Redis", "hammer.html")
 }

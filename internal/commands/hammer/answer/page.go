@@ -185,7 +185,12 @@ func (t table) yearChart() []document.Block {
 	percent := func(minutes float64) float64 { return 100 * min(1, minutes/max(most, 1e-9)) }
 	chart := fmt.Sprintf(`<div class="year" style="--budget:%.1f%%"><div><small>minutes %s</small><span class="budget"><b>budget: %s min</b></span></div>`,
 		percent(y.Budget.Minutes()), t.lostAs(), rough(y.Budget.Minutes()))
-	for _, col := range y.Columns {
+	var withSettings []string
+	for i, col := range y.Columns {
+		if isCured(col) && col.Name != y.Take && i > 0 {
+			withSettings = append(withSettings, y.Columns[i-1].Name+" "+minutesOf(col))
+			continue
+		}
 		tone, minutes, verdict := t.yearVerdict(col)
 		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track"><i style="width:%.1f%%"></i></span><span><b>%s</b> <small>%s</small></span></div>`,
 			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), percent(col.Without.Mean), minutes, verdict)
@@ -198,7 +203,9 @@ func (t table) yearChart() []document.Block {
 	if other := downAfters(t.r, y.DownAfter); other != nil && y.DownAfter > 0 {
 		caption += " The year has the down-after of a stock Sentinel, and the table a shorter one, " + plural.List(other, "or") + ". --down-after sets both."
 	}
-	caption = joined(append([]string{caption}, cures(y, false)...)...)
+	if withSettings != nil {
+		caption += " Minutes with the client settings below: " + plural.List(withSettings, "and") + "."
+	}
 	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
 }
 
@@ -214,8 +221,8 @@ func (t table) yearVerdict(col year.Column) (tone document.Tone, minutes, verdic
 		return good, minutes, "✓ take this"
 	case !y.Fits(col):
 		return costly, minutes, "over budget"
-	case col.Slow.Mean >= 1:
-		return "", minutes, "+ " + amount(col.Slow) + " min slow"
+	case col.SlowMinutes().Mean >= 1:
+		return "", minutes, "+ " + amount(col.SlowMinutes()) + " min slow"
 	}
 	return "", minutes, ""
 }

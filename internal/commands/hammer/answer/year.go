@@ -158,7 +158,7 @@ func (t table) yearTable() []document.Block {
 	add(true, "machines", func(col year.Column) document.Cell { return document.Cell{Text: strconv.Itoa(col.Machines)} })
 	add(true, "minutes "+t.lostAs(), minutes)
 	add(slices.ContainsFunc(y.Columns, isCured), " with the settings below", func(col year.Column) document.Cell { return minutes(withCure(y, col)) })
-	add(t.r.CountsStandstills(), "minutes of slow work", func(col year.Column) document.Cell { return document.Cell{Text: amount(col.Slow)} })
+	add(t.r.CountsStandstills(), "minutes of slow work", func(col year.Column) document.Cell { return document.Cell{Text: amount(col.SlowMinutes())} })
 	add(true, "faults with two holders", holders(func(col year.Column) string { return amount(*col.TwoHolders) }))
 	add(y.AssumptionOf(year.Pause.Name).Rate > 0, " of them, pauses", holders(func(col year.Column) string { return rough(col.Paused) }))
 	plain := slices.DeleteFunc(slices.Clone(y.Columns), isCured)

@@ -46,7 +46,7 @@ func (t table) yearSum() []document.Block {
 	lost := one(each("Seconds "+t.lostAs(), func(c year.Cost) string { return secondsSeen(c.Without) }))
 	meaning := "Outage: the time in which a new job would be over a second late, as the mean of the workers."
 	if t.r.CountsStandstills() {
-		lost = append(lost, each("Seconds of slow work", func(c year.Cost) string { return secondsSeen(c.Slow) }))
+		lost = append(lost, each("Seconds of slow work", func(c year.Cost) string { return secondsSeen(c.SlowSeconds()) }))
 		meaning = "Without work: workers ask for the lock, and for 0.7 s or more nobody works. Slow: each job takes at least three times as long."
 	}
 	return slices.Concat(

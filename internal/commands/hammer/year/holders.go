@@ -1,12 +1,12 @@
 package year
 
 import (
-	"cmp"
 	"errors"
 	"math"
 	"slices"
 	"time"
 
+	"lockchaos/checker"
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
 	"lockchaos/internal/engine/scenario"
@@ -158,8 +158,7 @@ func (s *search) draw(l *Lab, c *calm, n int, offset float64) (added []func() er
 	return added
 }
 
-// look counts the holds that had company. That includes a holder who skips its write, because a fault has left it too
-// little of its lease: work that no guard can protect would have run twice.
+// look counts the holds that had company, also if a fault has left them too little of their lease.
 func (l *Lab) look(a *attempt, isLater bool) error {
 	const twoMasters = 2 * time.Minute // enough to see them break the lock
 	if a.fault != Jump {
@@ -179,13 +178,8 @@ func (l *Lab) look(a *attempt, isLater bool) error {
 	if err != nil {
 		return err
 	}
-	grants := slices.SortedFunc(slices.Values(r.Grants), func(a, b *facts.Grant) int { return cmp.Compare(a.Got(), b.Got()) })
-	for i, g := range grants {
-		end := releaseOf(r, g)
-		if l.mayOverrun() {
-			end = min(end, g.Got()+g.Ret().Validity)
-		}
-		if i+1 < len(grants) && grants[i+1].Got() < end && (g.Got() > a.at) == isLater {
+	for g := range checker.HadCompany(r, !l.mayOverrun()) {
+		if (g.Got() > a.at) == isLater {
 			a.broken++
 		}
 	}

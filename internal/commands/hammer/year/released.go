@@ -1,6 +1,9 @@
 package year
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // This file has the fields that only years of 0.10.0 and earlier have. Their sums are saved, and their costs have no curve.
 
@@ -10,15 +13,15 @@ type releasedYear struct {
 }
 
 type releasedColumn struct {
-	IsRecipe bool     `json:"recipe,omitempty"`
-	Jobs     float64  `json:"jobs_per_second,omitempty"`
-	Command  string   `json:"command,omitempty"`
-	Slow     Estimate `json:"minutes_slow,omitzero"`
+	IsRecipe bool      `json:"recipe,omitempty"`
+	Jobs     float64   `json:"jobs_per_second,omitempty"`
+	Command  string    `json:"command,omitempty"`
+	Slow     *Estimate `json:"minutes_slow,omitempty"`
 }
 
 type releasedCost struct {
-	Slow      float64            `json:"seconds_slow,omitempty"`
-	Horizon   time.Duration      `json:"horizon,omitempty"`
+	Slow      *float64           `json:"seconds_slow,omitempty"`
+	Horizon   *time.Duration     `json:"horizon,omitempty"`
 	AtHorizon map[string]float64 `json:"at_horizon,omitempty"`
 	Growth    map[string]float64 `json:"slope,omitempty"`
 }
@@ -33,3 +36,9 @@ func (col Column) Cured() *Cure {
 	}
 	return col.Cure
 }
+
+// SlowMinutes returns the minutes of slow work.
+func (col Column) SlowMinutes() Estimate { return *cmp.Or(col.Slow, new(Estimate)) }
+
+// SlowSeconds returns the seconds of slow work.
+func (c Cost) SlowSeconds() float64 { return *cmp.Or(c.Slow, new(float64)) }
