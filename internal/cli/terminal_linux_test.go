@@ -41,7 +41,7 @@ func TestASmallTerminalShowsProgressAndThenTheDecision(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	const columns, rows = 80, 24
 	screen, program := pseudoTerminal(t, columns, rows)
-	c := command(t, "hammer", "--guard", "none,version", "--faults", "pause,restart", "--for", "12s", "--results", t.TempDir())
+	c := command(t, "hammer", "--guard", "none,version", "--faults", "pause,restart", "--budget", "99.99%", "--for", "12s", "--results", t.TempDir())
 	c.cmd.Stdout, c.cmd.Stderr = program, program
 	began := time.Now()
 	if err := c.cmd.Start(); err != nil {
