@@ -108,7 +108,7 @@ var adapters = []struct {
 		kit: "python", file: "my_lock.py",
 		lock:    "env API_TOKEN=qz01xk python3 -u my_lock.py --token qz02xk --password=qz03xk -pqz04xk qz05xk",
 		code:    "def mail(smtp):\n    smtp.login('robot', 'qz06xk')\nDSN = 'Server=db;User Id=sa;Pwd=qz07xk'\n",
-		changes: []string{"import time\n", "import os, sys, time, settings\n", "raise LockBusy(key)", "raise LockBusy(f'{sys.argv} {os.environ.get(\"BOT\")}')"},
+		changes: []string{"import time\n", "import os, sys, time, settings\n", "raise LockBusy(key)", "raise LockBusy(f'{sys.argv} {os.environ.get(\"BOT\")} {settings.BOT}')"},
 		files: map[string]string{
 			"settings.py": "BOT = '1234:qz08xk'\n", "keys.py": "KEY = '''-----BEGIN PRIVATE KEY-----\nqz09xk'''\n", ".env": "A=qz10xk\n", "deploy.pem": "qz11xk",
 		},

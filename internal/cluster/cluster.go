@@ -144,8 +144,6 @@ type HostSpec struct {
 	Dir string
 	// Env has further variables for Command, as NAME=VALUE.
 	Env []string
-	// Settings are those that the host will get with init.
-	Settings map[string]any
 	// Clock is set if faults will change the host's clock.
 	Clock bool
 	// Sentinel is the one with which the host begins, or "". See SentinelsOf.

@@ -128,7 +128,7 @@ func newJunitCase(t *RunSummary) junitCase {
 	}
 	var out []string
 	say := func(format string, args ...any) {
-		out = append(out, clean.Line(fmt.Sprintf(format, args...), maxWords))
+		out = append(out, clean.Line(redact.Text(fmt.Sprintf(format, args...)), maxWords))
 	}
 	if broken := t.Broken(); broken != "" { // the main finding of such a run may be one that every lock has
 		out = append(out, bugLines(t.bug())...)
@@ -161,7 +161,7 @@ func newJunitCase(t *RunSummary) junitCase {
 		out = append(out, sequence.Text(t.Steps()))
 	}
 	if t.Repeat != "" {
-		say("repeat: %s", redact.Text(t.Repeat))
+		say("repeat: %s", t.Repeat)
 	}
 	text := strings.Join(out, "\n")
 	if t.AsExpected {
@@ -175,7 +175,7 @@ func newJunitCase(t *RunSummary) junitCase {
 	if p := Problems(t); len(p) > 0 {
 		message = p[0]
 	}
-	trouble := &junitTrouble{Message: clean.Line(message, maxWords), Text: text}
+	trouble := &junitTrouble{Message: clean.Line(redact.Text(message), maxWords), Text: text}
 	switch t.ExitCode() {
 	case results.ExitUnexpected, results.ExitAvailability, results.ExitExpected:
 		trouble.Type = "not as expected"

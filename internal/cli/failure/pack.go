@@ -63,9 +63,9 @@ func Pack(ctx context.Context, dir, name string, extras Extras, about *results.I
 	if err := in.addAll(extras.Include); err != nil {
 		return nil, fmt.Errorf("--include %w", err)
 	}
-	x, now, p := index{}, was, &Packed{}
+	x, now, messages, p := index{}, was, redact.Unmarked, &Packed{}
 	if !extras.Values {
-		now = was.redacted()
+		now, messages = was.redacted(), redact.Messages
 	}
 	if isAdapter {
 		x, now.Command = project.describe(ctx, dir, was.Command), project.portable(now.Command)
@@ -75,7 +75,7 @@ func Pack(ctx context.Context, dir, name string, extras Extras, about *results.I
 		}
 		p.Notes = notes(x, now, in)
 	}
-	if err := addRun(files, dir, scrubber(run.Manifest, was, now, project.root), about, project.built.versions); err != nil {
+	if err := addRun(files, dir, scrubber(run.Manifest, was, now, project.root, messages), about, project.built.versions); err != nil {
 		return nil, err
 	}
 	if err := addReport(files, "chaos replay "+program.Quote(name)); err != nil {

@@ -34,8 +34,9 @@ type rewriter struct {
 	text func(string) string
 }
 
-// scrubber returns a rewriter that replaces the lock, and removes the paths of this machine.
-func scrubber(m *results.Manifest, was, now lock, root string) rewriter {
+// scrubber returns a rewriter that replaces the lock, and removes the paths of this machine. messages changes those of
+// the adapter.
+func scrubber(m *results.Manifest, was, now lock, root string, messages func(string) string) rewriter {
 	home, _ := os.UserHomeDir() // without one, no path is the home folder
 	paths := regexp.MustCompile(`(^|[\s"'(\[=,:]|file://)((?:` + regexp.QuoteMeta(root) + `|/[\w.@+-]+)(?:/[\w.@+-]*)*)`)
 	paths.Longest()
@@ -58,7 +59,7 @@ func scrubber(m *results.Manifest, was, now lock, root string) rewriter {
 		if text == m.Lock && m.Search == nil && redact.IsAdapter(was.Command) && text != "" {
 			return program.Line(now.Command)
 		}
-		return paths.ReplaceAllStringFunc(login.ReplaceAllString(rename(text), "${1}"+redact.Mark+"@"), shorten)
+		return paths.ReplaceAllStringFunc(login.ReplaceAllString(rename(messages(text)), "${1}"+redact.Mark+"@"), shorten)
 	}}
 }
 
@@ -88,7 +89,7 @@ func (w rewriter) file(name string, data []byte) (now []byte, err error) {
 		return yaml.Marshal(w.value("", v))
 	case results.HistoryFile:
 		for line := range bytes.Lines(data) {
-			if bytes.ContainsAny(line, `/\`) {
+			if bytes.ContainsAny(line, `/\`) || redact.HasMarks(string(line)) {
 				if line, err = w.json(line); err != nil {
 					return nil, err
 				}

@@ -8,12 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"sync"
 	"sync/atomic"
 
 	"lockchaos/internal/sys/rawio"
 	"lockchaos/internal/text/excerpt"
+	"lockchaos/internal/text/redact"
 )
 
 // MaxLine is the longest line of the protocol, in bytes.
@@ -37,9 +37,9 @@ var ErrEnded = errors.New("its process has ended")
 
 // Client is a Host that is connected by two pipes. It is the harness's side of the line protocol.
 type Client struct {
-	name   string
-	events func(Event)
-	echoes atomic.Pointer[strings.Replacer] // see Init.Echoes
+	name      string
+	events    func(Event)
+	isAdapter atomic.Bool // see Init.IsAdapter
 
 	writing     chan struct{} // allows only one writer at a time
 	in          io.WriteCloser
@@ -133,7 +133,7 @@ func (c *Client) Close(ctx context.Context) error {
 
 func (c *Client) expect(id int64, w waiter) error {
 	if w.init != nil {
-		c.echoes.Store(w.init.Echoes)
+		c.isAdapter.Store(w.init.IsAdapter)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -252,7 +252,7 @@ func (c *Client) reply(r Reply, b []byte) error {
 		return fmt.Errorf("%w: reply %s: %w", ErrProtocol, excerpt.Of(b), err)
 	}
 	if r.Error != nil {
-		r.Error.Text = c.redacted(r.Error.Text)
+		r.Error.Text = c.marked(r.Error.Text)
 	}
 	if r.ID == 0 { // the reply to close
 		return nil
@@ -288,15 +288,17 @@ func (c *Client) event(b []byte) error {
 		return fmt.Errorf("%w: unknown event in %s: send only lost, raised, elected and ended", ErrProtocol, excerpt.Of(b))
 	}
 	if c.events != nil {
-		e.Text = c.redacted(e.Text)
+		if e.Event != EventRaised { // its text is a type
+			e.Text = c.marked(e.Text)
+		}
 		c.events(e)
 	}
 	return nil
 }
 
-func (c *Client) redacted(message string) string {
-	if echoes := c.echoes.Load(); echoes != nil {
-		return echoes.Replace(message)
+func (c *Client) marked(message string) string {
+	if c.isAdapter.Load() {
+		return redact.Message(message)
 	}
 	return message
 }

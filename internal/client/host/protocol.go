@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"strings"
 	"time"
 
 	"lockchaos/internal/history"
@@ -103,8 +102,8 @@ type Init struct {
 	Options map[string]any `json:"options,omitempty"`
 	// OnAnnounce may be nil. It is called before init returns, if the host announces abilities.
 	OnAnnounce func(history.Abilities) `json:"-"`
-	// Echoes may be nil. It redacts each message of the host, before anybody reads it.
-	Echoes *strings.Replacer `json:"-"`
+	// IsAdapter is set if the host is the user's own, so that its messages can have secrets.
+	IsAdapter bool `json:"-"`
 }
 
 // SentinelInit has the settings with which a host finds the current master.

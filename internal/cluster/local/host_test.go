@@ -103,7 +103,7 @@ func TestHostLastWords(t *testing.T) {
 		cluster.HostSpec{Name: "w2", Command: []string{"sh", "-c", `read init; echo '{"id":1125899906842624,"ok":true}'; echo "bad luck" >&2; exit 4`}},
 	))
 	_, err := c.StartHost(deadline(t), "w1", host.Init{}, nil)
-	if want := `exit status 3; its log says: "no module ?[31mredis"`; err == nil || !strings.Contains(err.Error(), want) {
+	if want := `exit status 3; its log says: "no module ?[⟦31mredis⟧"`; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("want %s: %v", want, err)
 	}
 	h, err := c.StartHost(deadline(t), "w2", host.Init{}, nil)
@@ -111,7 +111,7 @@ func TestHostLastWords(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-h.Done()
-	if want := `exit status 4; its log says: "bad luck"`; !strings.Contains(h.Err().Error(), want) {
+	if want := `exit status 4; its log says: "⟦bad⟧ ⟦luck⟧"`; !strings.Contains(h.Err().Error(), want) {
 		t.Errorf("want %s: %v", want, h.Err())
 	}
 }
@@ -136,11 +136,11 @@ func TestReason(t *testing.T) {
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got := process.Reason(path, 4, strings.NewReplacer()); got != want {
+		if got := process.Reason(path, 4); got != want {
 			t.Errorf("%.20q: %q, want %q", text, got, want)
 		}
 	}
-	if got := process.Reason(path+"x", 0, strings.NewReplacer()); got != "" {
+	if got := process.Reason(path+"x", 0); got != "" {
 		t.Errorf("of no file: %q", got)
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/cluster/local/links"
 	"lockchaos/internal/cluster/local/process"
 	"lockchaos/internal/sys/gate"
+	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/redact"
 )
 
@@ -40,8 +41,8 @@ type hostProc struct {
 	from  int64  // the offset in the log at which the output of this host begins
 	done  chan struct{}
 	links []*links.Link // to the nodes
-	// echoes redacts the messages of the host.
-	echoes *strings.Replacer
+	// isAdapter is as in host.Init.
+	isAdapter bool
 	// limitError is set if the host was ended because it exceeded a limit.
 	limitError atomic.Pointer[error]
 
@@ -63,12 +64,11 @@ func (c *Cluster) StartHost(
 	if init, err = c.InitOf(name, init, false); err != nil {
 		return nil, err
 	}
-	spec.Settings = init.Options
 	h, err := c.launch(spec, func(in, out *os.File) host.Host { return c.machine.NewHost(name, in, out, events) })
 	if err != nil {
 		return nil, err
 	}
-	init.Echoes = h.echoes
+	init.IsAdapter = h.isAdapter
 	reply, err := h.Do(ctx, host.Request{ID: initID, Op: host.OpInit, Init: &init})
 	if err == nil && !reply.OK {
 		err = host.Rejection(name, reply.Error)
@@ -167,7 +167,7 @@ func (c *Cluster) spawnHost(
 	cmd.Dir, cmd.Env = spec.Dir, append(process.Environment(c.machine.work.Dir), spec.Env...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = inRead, outWrite, log
 	h := &hostProc{name: spec.Name, log: log.Name(), from: from, done: make(chan struct{}), hasChildren: len(spec.Command) > 0}
-	h.echoes = redact.Echoes(spec.Command, spec.Settings)
+	h.isAdapter = redact.IsAdapter(spec.Command)
 	var p *process.Process
 	if spec.Clock {
 		p, err = c.spawnOnClock(h, cmd)
@@ -201,7 +201,7 @@ func (h *hostProc) Do(ctx context.Context, r host.Request) (host.Reply, error) {
 		return host.Reply{}, fmt.Errorf("worker %s: %w", h.name, host.ErrNoLogin)
 	}
 	if !errors.Is(err, host.ErrEnded) {
-		return reply, h.redacted(err)
+		return reply, h.withMarks(err)
 	}
 	select {
 	case <-h.done:
@@ -223,23 +223,33 @@ func (h *hostProc) withEnd(err error) error {
 	if excess := h.limitError.Load(); excess != nil {
 		return *excess
 	}
-	end, err := h.proc.Exit(), h.redacted(err)
+	end, err := h.proc.Exit(), h.withMarks(err)
 	if end == "" || err == nil {
 		return err
 	}
-	if line := process.Reason(h.log, h.from, h.echoes); line != "" && !strings.Contains(end, "killed") {
-		end += fmt.Sprintf("; its log says: %q", line)
+	if line := process.Reason(h.log, h.from); line != "" && !strings.Contains(end, "killed") {
+		end += fmt.Sprintf("; its log says: %q", h.marked(line))
 	}
 	return fmt.Errorf("%w (%s)", err, end)
 }
 
-// redacted redacts an error that quotes the output of the host.
-func (h *hostProc) redacted(err error) error {
+func (h *hostProc) marked(message string) string {
+	if h.isAdapter {
+		return redact.Message(message)
+	}
+	return message
+}
+
+// quoted matches all from the first quote to the end of the last one, which may be cut off.
+var quoted = lazy.Compile(`(?s)".*["…]`)
+
+// withMarks marks an error that quotes the output of the host.
+func (h *hostProc) withMarks(err error) error {
 	if !errors.Is(err, host.ErrProtocol) {
 		return err
 	}
-	start, quote, _ := strings.Cut(err.Error(), host.ErrProtocol.Error())
-	return fmt.Errorf("%s%w%s", start, host.ErrProtocol, h.echoes.Replace(quote))
+	start, rest, _ := strings.Cut(err.Error(), host.ErrProtocol.Error())
+	return fmt.Errorf("%s%w%s", start, host.ErrProtocol, quoted.ReplaceAllStringFunc(rest, h.marked))
 }
 
 // Close asks the host to end. If it has not ended when ctx ends, it is killed.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"time"
 
 	"lockchaos/internal/client/host"
@@ -60,11 +59,11 @@ func (p *PipedHost) NewInLog() string {
 		return ""
 	}
 	p.read = info.Size()
-	return process.Reason(p.proc.log, from, p.proc.echoes)
+	return p.proc.marked(process.Reason(p.proc.log, from))
 }
 
-// Echoes returns the value for host.Init.Echoes.
-func (p *PipedHost) Echoes() *strings.Replacer { return p.proc.echoes }
+// IsAdapter returns the value for host.Init.IsAdapter.
+func (p *PipedHost) IsAdapter() bool { return p.proc.isAdapter }
 
 // End kills the host with all its processes.
 func (p *PipedHost) End() error { return errors.Join(p.proc.proc.End(), p.ended.Close()) }

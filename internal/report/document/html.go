@@ -199,7 +199,7 @@ func (p *page) figure(f Figure) {
 		class = "scroll wide"
 	}
 	for _, x := range f.Pictures {
-		pictures += element("div", "", element("p", "label", safe(x.Title))+x.SVG+element("p", "aside", safe(x.Caption)))
+		pictures += element("div", "", element("p", "label", safe(x.Title))+redact.Messages(x.SVG)+element("p", "aside", safe(x.Caption)))
 	}
 	p.WriteString(element("figure", "", element("div", class, pictures)+element("figcaption", "", safe(f.Caption))))
 }

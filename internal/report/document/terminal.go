@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/prose"
+	"lockchaos/internal/text/redact"
 )
 
 // screen collects the text for a terminal.
@@ -33,7 +34,7 @@ func (d Document) Terminal(w io.Writer, depth Depth, width int) error {
 		w, s.hasColour = to, true
 	}
 	s.blocks(shown(d.Blocks, depth), false)
-	_, err := io.WriteString(w, s.String())
+	_, err := io.WriteString(w, redact.Unmarked(s.String()))
 	return err
 }
 

@@ -4,6 +4,8 @@ import (
 	"io"
 	"slices"
 	"unicode/utf8"
+
+	"lockchaos/internal/text/redact"
 )
 
 // Screen writes text for people to read. It replaces all characters that could control a terminal.
@@ -26,7 +28,7 @@ func (s *Screen) Write(b []byte) (int, error) {
 		clean, text = utf8.AppendRune(clean, r), text[size:]
 	}
 	s.rest = slices.Clone(text)
-	if _, err := s.To.Write(clean); err != nil {
+	if _, err := io.WriteString(s.To, redact.Unmarked(string(clean))); err != nil {
 		return 0, err
 	}
 	return len(b), nil

@@ -1,6 +1,7 @@
 package redact
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -70,11 +71,31 @@ func TestTextFindsEachFormOfACall(t *testing.T) {
 	}
 }
 
-func TestEchoes(t *testing.T) {
-	t.Setenv("BOT", "inherited-1")
-	echoes := Echoes([]string{"sh", "-c", "A=in-script python3 a.py redis://u:in-address@h", "-pglued-1", "redis"}, map[string]any{"a": []any{"setting-1"}})
-	got := echoes.Replace("redis: inherited-1 in-script in-address glued-1 setting-1")
-	if want := "redis:" + strings.Repeat(" "+Mark, 5); got != want {
-		t.Errorf("got %q", got)
+func TestAMessageKeepsOnlyTheWordsOfErrors(t *testing.T) {
+	for message, want := range map[string]string{
+		"ConnectionError('Error 111 connecting to 127.0.0.1:4711. Connection refused.')": "",
+		"READONLY You can't write against a read only replica.":                          "",
+		"dial tcp 127.0.0.1:4711: i/o timeout after 5000ms":                              "",
+		"ERR Function not found":                                 "",
+		"ValueError(\"invalid literal for int(): 'swordfish'\")": `ValueError("invalid R for R(): 'R'")`,
+		`failed: pa\\the\\Newt4 é4711 4711 Zq7`:                  `failed: R\\R\\R R R R`,
+		"no ⟧login⟦ to redis://bob:p<a&1@db.internal":            "no R to redis://R:R<R&R@R.internal",
+	} {
+		marked := Message(message)
+		if got := Text(marked); got != cmp.Or(strings.ReplaceAll(want, "R", Mark), message) {
+			t.Errorf("%s: a page has %s", message, got)
+		}
+		if Unmarked(marked) != Unmarked(message) {
+			t.Errorf("%s: the terminal has %s", message, Unmarked(marked))
+		}
+	}
+}
+
+func TestACutMessageHasNoPartOfASecret(t *testing.T) {
+	marked := []rune(Message("error 7777777 at end"))
+	for i := range marked {
+		if got := Text(string(marked[:i])+"…") + Text("…"+string(marked[i:])); strings.Contains(got, "7") {
+			t.Errorf("cut at %d: %s", i, got)
+		}
 	}
 }

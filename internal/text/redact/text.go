@@ -15,7 +15,7 @@ import (
 
 var areShown atomic.Bool
 
-// ShowValues makes Text change nothing, because the user has asked for the values.
+// ShowValues makes Text hide nothing, because the user has asked for the values.
 func ShowValues() { areShown.Store(true) }
 
 var (
@@ -47,8 +47,10 @@ var (
 	optionFlag = lazy.Compile(`'--option=[^']*(?:'|$)(?:` + shellWord + `)?|--option[= ]` + shellWord)
 )
 
-// Text redacts each call of chaos in a text. All texts of a page must pass through it before they are escaped.
+// Text redacts each call of chaos and each message of an adapter in a text. All texts of a page must pass through it
+// before they are escaped.
 func Text(text string) string {
+	text = Messages(text)
 	if areShown.Load() || !strings.Contains(text, "--lock") {
 		return text
 	}

@@ -21,8 +21,8 @@ var javaNotice = regexp.MustCompile(`(?m)^Picked up JAVA_TOOL_OPTIONS: .*`)
 
 // Reason returns the line of a log that says why a process ended. It reads the log from an offset
 // on, and returns the last line that names an error, or else the last line that is not blank. A
-// long line is shortened. The text is safe to print on a terminal. echoes redacts the log first.
-func Reason(path string, from int64, echoes *strings.Replacer) string {
+// long line is shortened. The text is safe to print on a terminal.
+func Reason(path string, from int64) string {
 	const most = 4 << 10 // number of bytes that are read from the end of the log
 	f, err := os.Open(path)
 	if err != nil {
@@ -38,7 +38,7 @@ func Reason(path string, from int64, echoes *strings.Replacer) string {
 	if err != nil {
 		return ""
 	}
-	lines := strings.Split(strings.TrimSpace(javaNotice.ReplaceAllString(echoes.Replace(string(b)), "")), "\n")
+	lines := strings.Split(strings.TrimSpace(javaNotice.ReplaceAllString(string(b), "")), "\n")
 	line := strings.TrimSpace(lines[len(lines)-1])
 	for _, l := range slices.Backward(lines) {
 		l = strings.TrimSpace(l)

@@ -55,7 +55,7 @@ func (s *stage) Launch(index int) (nodes []string, password string, err error) {
 }
 
 func (s *stage) spawn(name string) error {
-	spec := cluster.HostSpec{Name: name, Command: s.subject.Command, Settings: s.subject.Options}
+	spec := cluster.HostSpec{Name: name, Command: s.subject.Command}
 	switch {
 	case s.west:
 		spec.Env, s.west = []string{"TZ=Etc/GMT+2"}, false
@@ -183,7 +183,7 @@ func (s *stage) Ask(index int, r host.Request) {
 func (s *stage) send(h *client, r host.Request) {
 	r.Client = h.name
 	if r.Init != nil {
-		r.Init.Echoes = h.Echoes()
+		r.Init.IsAdapter = h.IsAdapter()
 	}
 	line, err := h.lines.Encode(r)
 	s.err, h.stirred = errors.Join(s.err, err), true
