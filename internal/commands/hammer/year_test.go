@@ -213,3 +213,16 @@ func TestTheLoadMustFitTheKeysAndTheWorkers(t *testing.T) {
 		}
 	}
 }
+
+// A restart within a long job gives the lock of one Redis away. Redlock needs a bare majority for that.
+func TestWithoutAGuardTwoHoldersDecide(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	for guard, take := range map[string]string{"version": "one Redis", "none": "Redlock (5)"} {
+		o := withYear(t, options(0, "", "single", "redlock"), only("crashes=2/year", "jobs=0.2/s")...)
+		o.Work, o.TTL, o.Guards = "2s", 30*time.Second, []string{guard}
+		if y := yearAlone(t, o); y.Take != take {
+			t.Errorf("with the guard %s, take %q: %+v and %+v", guard, y.Take, y.Columns[0].TwoHolders, y.Columns[1].TwoHolders)
+		}
+	}
+}

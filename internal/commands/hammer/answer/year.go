@@ -57,7 +57,7 @@ func exactly(e year.Estimate) string {
 
 // amount is for a sum of a year. One that is tiny or rests on few tries would change with the seed, so it gets a bound, too.
 func amount(e year.Estimate) string {
-	const tiny, wide = 0.01, 3
+	const tiny, wide = 0.01, 2.5
 	if e.Mean+e.High > 0 && (e.Mean < tiny || e.High > wide*e.Mean) {
 		return below(max(tiny, e.High))
 	}
@@ -230,6 +230,9 @@ func yearSettings(y *year.Year) string {
 	terms := []string{rough(y.Jobs) + " jobs a second"}
 	if y.Jobs < 0.5 {
 		terms[0] = rough(60*y.Jobs) + " jobs a minute"
+	}
+	if rest, isOne := strings.CutPrefix(terms[0], "1 jobs"); isOne {
+		terms[0] = "1 job" + rest
 	}
 	if y.Workers > 0 {
 		terms = []string{plural.Count(y.Workers, "worker"), terms[0] + " on " + plural.Count(y.Keys, "key")}

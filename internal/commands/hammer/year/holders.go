@@ -95,6 +95,9 @@ func (l *Lab) watchCalm(each Each) (*calm, error) {
 	const holds = 12 // of a run
 	seen := outage.Period{From: l.warmUp(), To: l.warmUp() + holds*l.pace()}
 	runs := make([]*facts.Run, 12)
+	if l.Lock.System.Quorum() > 1 { // a bare majority is rare
+		runs = make([]*facts.Run, 36)
+	}
 	seed := func(i int) int64 { return l.Seed<<20 + int64(i) }
 	err := each(len(runs), func(i int) (err error) {
 		end := seen.To + l.work()
@@ -186,6 +189,13 @@ func (l *Lab) look(a *attempt, isLater bool) error {
 	return nil
 }
 
+// mayDisplace reports whether a fault can give the lock of a holder to a rival. It cannot if the holder is done before
+// its lease ends, the server is back, or another takes over.
+func (l *Lab) mayDisplace(x *role) bool {
+	failsOver := l.failover() > 0 && x.first == 0 && (x.Kind() == Upgrade || l.Lock.Setup.DownAfter <= l.work())
+	return x.Kind() == Jump || x.Length <= l.work() || failsOver || outage.MayOverrun(l.work(), l.ttl())
+}
+
 // countHolders gives each cost its chance of two holders. The tries of the roles show where later holds may break.
 func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
 	const leastLoad = 0.3 // of the key, so that rivals are common
@@ -200,9 +210,10 @@ func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
 	var searches []*search
 	var tries []func() error
 	for _, x := range all {
-		s := &search{role: x}
-		inAYear := x.Rate * float64(l.times(x.Assumption)) * x.share * scale * c.exposure().High
-		searches, tries = append(searches, s), append(tries, s.draw(busy, c, min(2+int(30*inAYear), 12), 0.5)...)
+		if s := (&search{role: x}); l.mayDisplace(x) {
+			inAYear := x.Rate * float64(l.times(x.Assumption)) * x.share * scale * c.exposure().High
+			searches, tries = append(searches, s), append(tries, s.draw(busy, c, min(2+int(30*inAYear), 12), 0.5)...)
+		}
 		if slices.ContainsFunc(x.sampleFor(x.Length).tries, func(o *outcome) bool { return o.mayBreak }) {
 			s := &search{role: x, isLater: true}
 			searches, tries = append(searches, s), append(tries, s.draw(busy, c, 2, 0)...)
