@@ -76,7 +76,7 @@ func (c *Call) playSideBySide(ctx context.Context, batch runner.Batch, meter *me
 	jobs, length := c.allJobs()
 	c.played++
 	for i, j := range jobs {
-		s, err := c.experiment(j.lock, j.round, fmt.Sprint(j.round.faults[0].Kind.Name, "-", i+1), j.row.Guard)
+		s, err := c.experiment(j.lock, j.round, fmt.Sprint("hammer-", i+1, "-", j.round.faults[0].Kind.Name), j.row.Guard)
 		if err != nil {
 			return err
 		}

@@ -61,7 +61,7 @@ func TestANightWithFewerTriesFailsForAFaultThatNewlyBreaksALock(t *testing.T) {
 	t.Parallel()
 	for inSuite, tries := range map[bool]int{false: 1, true: triesOfANight} {
 		nightWith := func(lock string) *results.Result {
-			o := options(0, "pause,restart", lock)
+			o := options(0, "pause,restart,crash", lock)
 			o.InSuite = inSuite
 			c := sideBySideIn(t, o)
 			expect(t, c, results.ExitExpected, "The guards met only a pause.")
@@ -81,6 +81,17 @@ func TestANightWithFewerTriesFailsForAFaultThatNewlyBreaksALock(t *testing.T) {
 		}
 		if x := report.CompareChecks(before, nightWith("single")); len(x.Failures) != 1 || !strings.Contains(x.Failures[0].Name, "restart") {
 			t.Errorf("in a suite: %t; the failures are %v", inSuite, x.Failures)
+		}
+	}
+}
+
+func TestSideBySideTestsEachFault(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	c := sideBySideIn(t, options(0, "", "single", "sentinel"))
+	for _, l := range c.result.Locks() {
+		for _, k := range c.result.Untested(l) {
+			t.Errorf("%s, %s: %s", l.Name, k.Name, l.Cell(k).Explain())
 		}
 	}
 }
