@@ -82,7 +82,7 @@ type effect struct {
 	minDelay time.Duration // for linkDelay: the minimum time that the effect adds to a PING
 }
 
-// effectOwner records the effects of one fault. A nil owner means that there are no other faults.
+// effectOwner records the effects of one fault.
 type effectOwner struct {
 	name   string
 	active *activeEffects
@@ -98,9 +98,6 @@ func (e *conflictError) Error() string {
 // reserve reserves properties of the targets until they are released: all of them or none. It
 // returns a conflictError if another fault holds one of these properties, or one of those in free.
 func (a *effectOwner) reserve(properties, free []property, targets ...string) error {
-	if a == nil {
-		return nil
-	}
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
 	for _, t := range targets {
@@ -120,9 +117,6 @@ func (a *effectOwner) reserve(properties, free []property, targets ...string) er
 
 // add records an effect that several faults may have at a time.
 func (a *effectOwner) add(what property, least time.Duration, targets ...string) {
-	if a == nil {
-		return
-	}
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
 	for _, t := range targets {
@@ -132,9 +126,6 @@ func (a *effectOwner) add(what property, least time.Duration, targets ...string)
 
 // release ends the fault's effects on some properties.
 func (a *effectOwner) release(properties ...property) {
-	if a == nil {
-		return
-	}
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
 	a.active.end(func(x effect) bool { return x.by == a.name && slices.Contains(properties, x.what) })
@@ -171,9 +162,6 @@ const noFault = ""
 
 // otherFault returns the name of another fault that has this effect on a target.
 func (a *effectOwner) otherFault(what property, target string) string {
-	if a == nil {
-		return noFault
-	}
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
 	if o := a.otherEffect(what, target); o != nil {
@@ -202,9 +190,6 @@ type moment struct {
 }
 
 func (a *effectOwner) now() moment {
-	if a == nil {
-		return moment{}
-	}
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
 	return moment{slices.Clone(a.active.list), len(a.active.past)}
@@ -213,9 +198,6 @@ func (a *effectOwner) now() moment {
 // otherFaultSince returns the name of another fault that had this effect on a target at the given
 // moment or later, even if the effect is over now.
 func (a *effectOwner) otherFaultSince(since moment, what property, target string) string {
-	if a == nil {
-		return noFault
-	}
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
 	for _, x := range slices.Concat(since.acting, a.active.past[since.past:]) {
@@ -278,9 +260,6 @@ func stillActs(by, target string) string { return by + " still acts on " + targe
 
 // latency returns the minimum time that all faults together add to a PING of a link.
 func (a *effectOwner) latency(link string) time.Duration {
-	if a == nil {
-		return 0
-	}
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
 	var sum time.Duration

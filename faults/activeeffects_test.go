@@ -50,7 +50,7 @@ func TestKindsThatExcludeEachOther(t *testing.T) {
 func meet(t *testing.T, first, second Kind) (steps []string, text string) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(honest)
-		specs := Fill([]Spec{sample(t, first, "10ms"), sample(t, second, "2s")}, everyone.hosts, everyone.nodes)
+		specs := Fill([]Spec{sample(t, first, "10ms"), sample(t, second, "2s")}, everyone.hosts, nil, everyone.nodes)
 		s, err := NewSchedule(w, w, specs, nil)
 		if err != nil {
 			t.Fatal(err)

@@ -32,7 +32,7 @@ func TestDrawnClocks(t *testing.T) {
 		Lasts: locks.Duration(200 * time.Millisecond), Weights: map[string]int{"clock-jump": 1, "clock-rate": 1}}
 	forward, back, fast, slow := 0, 0, 0, 0
 	for seed := range int64(20) {
-		for _, s := range h.Draw(seed, []string{"w1"}, []string{"n1", "n2", "n3"}) {
+		for _, s := range h.Draw(seed, []string{"w1"}, []string{"w1"}, []string{"n1", "n2", "n3"}) {
 			k, _ := Find(s.Kind)
 			if err := k.Check(s); err != nil {
 				t.Errorf("seed %d draws %+v: %v", seed, s, err)

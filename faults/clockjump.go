@@ -15,7 +15,7 @@ var clockJump = Kind{
 	Nodes:   true, Clock: true, Data: true, Keys: []string{"by"},
 	check: checkJump, draw: drawJump,
 	needs: append([]property{clockTime}, queryNeeds...),
-	make:  func(c Controls, s Spec, _ string) Fault { return &jumpedClock{c, s.Nodes, s.Hosts, s.By.D()} },
+	make:  newJump,
 }
 
 // Limits of a clock jump. A smaller jump cannot be measured, because a query of the clock takes
@@ -42,15 +42,9 @@ func drawJump(d *drawer, s *Spec) {
 	}
 }
 
-type jumpedClock struct {
-	c            Controls
-	nodes, hosts []string
-	by           time.Duration
-}
-
-func (f *jumpedClock) Start(ctx context.Context) (string, error) {
-	if len(f.hosts) > 0 {
-		return each(f.hosts, func(h string) (string, error) { return jumpHostClock(ctx, f.c, h, f.by) })
+func newJump(c Controls, s Spec, _ string) Fault {
+	if len(s.Hosts) > 0 {
+		return instant{s.Hosts, func(ctx context.Context, h string) (string, error) { return jumpHostClock(ctx, c, h, s.By.D()) }}
 	}
-	return each(f.nodes, func(n string) (string, error) { return f.c.JumpClock(ctx, n, f.by) })
+	return instant{s.Nodes, func(ctx context.Context, n string) (string, error) { return c.JumpClock(ctx, n, s.By.D()) }}
 }

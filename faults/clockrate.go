@@ -18,7 +18,7 @@ var clockRate = Kind{
 	draw:    func(d *drawer, s *Spec) { s.Rate = []float64{0.9, 0.95, 0.98, 1.02, 1.05, 1.1}[d.rng.IntN(6)] },
 	Changes: "clock",
 	holds:   []property{clockSpeed}, needs: queryNeeds,
-	make: func(c Controls, s Spec, _ string) Fault { return &offClock{c, s.Nodes, s.Hosts, s.Rate, s.owner} },
+	make: newRate,
 }
 
 // Limits of a clock's rate. A deviation must be measurable within about a second.
@@ -39,30 +39,18 @@ func checkRate(s Spec) error {
 	return nil
 }
 
-type offClock struct {
-	c            Controls
-	nodes, hosts []string
-	rate         float64
-	effectOwner  *effectOwner
-}
-
-func (f *offClock) Start(ctx context.Context) (string, error) {
-	if len(f.hosts) > 0 {
-		return each(f.hosts, func(h string) (string, error) { return setHostClockRate(ctx, f.c, h, f.rate) })
-	}
-	return each(f.nodes, func(n string) (string, error) { return f.c.SetClockRate(ctx, n, f.rate) })
-}
-
-// Heal corrects the clock even if the server is stopped or down. Such a server cannot confirm the
+// newRate corrects the clock at its end even if the server is stopped or down. Such a server cannot confirm the
 // correction.
-func (f *offClock) Heal(ctx context.Context) (string, error) {
-	if len(f.hosts) > 0 {
-		return each(f.hosts, func(h string) (string, error) {
-			proof, err := setHostClockRate(ctx, f.c, h, 1)
-			return f.effectOwner.unlessKilled(h, proof, err)
-		})
+func newRate(c Controls, s Spec, _ string) Fault {
+	if len(s.Hosts) > 0 {
+		start := func(ctx context.Context, h string) (string, error) { return setHostClockRate(ctx, c, h, s.Rate) }
+		return lasting{instant{s.Hosts, start}, func(ctx context.Context, h string) (string, error) {
+			proof, err := setHostClockRate(ctx, c, h, 1)
+			return s.owner.unlessKilled(h, proof, err)
+		}}
 	}
-	return each(f.nodes, func(n string) (string, error) {
-		return f.effectOwner.healNode(n, func() (string, error) { return f.c.SetClockRate(ctx, n, 1) })
-	})
+	start := func(ctx context.Context, n string) (string, error) { return c.SetClockRate(ctx, n, s.Rate) }
+	return lasting{instant{s.Nodes, start}, func(ctx context.Context, n string) (string, error) {
+		return s.owner.healNode(n, func() (string, error) { return c.SetClockRate(ctx, n, 1) })
+	}}
 }

@@ -1,8 +1,6 @@
 package faults
 
 import (
-	"context"
-
 	"lockchaos/internal/history"
 )
 
@@ -12,18 +10,5 @@ var evict = Kind{
 	Nodes:   true, Data: true, Heals: true,
 	Changes: "keys and memory settings",
 	holds:   []property{memory}, needs: queryNeeds, endQueries: true,
-	make: func(c Controls, s Spec, _ string) Fault { return &evicted{c, s.Nodes} },
-}
-
-type evicted struct {
-	c     Controls
-	nodes []string
-}
-
-func (f *evicted) Start(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) { return f.c.EvictKeys(ctx, n) })
-}
-
-func (f *evicted) Heal(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) { return f.c.FreeMemory(ctx, n) })
+	make: func(c Controls, s Spec, _ string) Fault { return lasting{instant{s.Nodes, c.EvictKeys}, c.FreeMemory} },
 }

@@ -299,3 +299,26 @@ var (
 
 // errNothing is the error for a missing proof.
 var errNothing = errors.New("nothing was observed")
+
+// action starts or ends a fault on one host or node, and returns a proof.
+type action func(ctx context.Context, target string) (proof string, err error)
+
+// instant is a Fault that acts on one target after the other, and has no end.
+type instant struct {
+	targets []string
+	start   action
+}
+
+func (f instant) Start(ctx context.Context) (string, error) {
+	return each(f.targets, func(target string) (string, error) { return f.start(ctx, target) })
+}
+
+// lasting is like instant, for a Healer.
+type lasting struct {
+	instant
+	heal action
+}
+
+func (f lasting) Heal(ctx context.Context) (string, error) {
+	return each(f.targets, func(target string) (string, error) { return f.heal(ctx, target) })
+}

@@ -15,37 +15,32 @@ var flush = Kind{
 	Nodes:   true, Data: true,
 	Changes: "keys",
 	needs:   queryNeeds,
-	make:    func(c Controls, s Spec, _ string) Fault { return &flushed{c, s.Nodes} },
+	make:    func(c Controls, s Spec, _ string) Fault { return instant{s.Nodes, flushed{c}.start} },
 }
 
-type flushed struct {
-	c     Controls
-	nodes []string
-}
+type flushed struct{ c Controls }
 
-// Start proves the flush with a key of its own, because a client may set the lock again at once.
-func (f *flushed) Start(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) {
-		key, err := f.setProbe(ctx, n)
-		if err != nil {
-			return "", err
-		}
-		if _, err := f.c.Command(ctx, n, "FLUSHALL", "SYNC"); err != nil {
-			return "", err
-		}
-		left, err := f.c.Command(ctx, n, "EXISTS", key)
-		if err != nil {
-			return "", err
-		}
-		if left != int64(0) {
-			return "", errors.New("a key that was set before is still there")
-		}
-		return "FLUSHALL removed a key that was set before", nil
-	})
+// start proves the flush with a key of its own, because a client may set the lock again at once.
+func (f flushed) start(ctx context.Context, n string) (string, error) {
+	key, err := f.setProbe(ctx, n)
+	if err != nil {
+		return "", err
+	}
+	if _, err := f.c.Command(ctx, n, "FLUSHALL", "SYNC"); err != nil {
+		return "", err
+	}
+	left, err := f.c.Command(ctx, n, "EXISTS", key)
+	if err != nil {
+		return "", err
+	}
+	if left != int64(0) {
+		return "", errors.New("a key that was set before is still there")
+	}
+	return "FLUSHALL removed a key that was set before", nil
 }
 
 // setProbe sets a key, and returns its name. A master of a Redis Cluster accepts only the names of its own slots.
-func (f *flushed) setProbe(ctx context.Context, node string) (key string, err error) {
+func (f flushed) setProbe(ctx context.Context, node string) (key string, err error) {
 	const names = 100
 	key = probeKey
 	for i := range names {

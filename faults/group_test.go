@@ -123,7 +123,7 @@ func TestFailoverWays(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			p := parse(t, "faults: [{fault: failover, "+c.spec+", from: after w1 read, until: after w1 wrote}]")
 			w := newWorld(c.mode)
-			s, err := NewSchedule(w, w, Fill(p.Faults, everyone.hosts, everyone.nodes), nil)
+			s, err := NewSchedule(w, w, Fill(p.Faults, everyone.hosts, nil, everyone.nodes), nil)
 			if err != nil {
 				t.Fatal(err)
 			}

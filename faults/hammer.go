@@ -32,14 +32,9 @@ const (
 // minDuration is the least duration of a drawn fault.
 const minDuration = time.Millisecond
 
-// Draw returns the random faults for a seed. The same seed always draws the same faults.
-func (h Hammer) Draw(seed int64, hosts, nodes []string) []Spec {
-	return h.DrawPeers(seed, hosts, hosts, nodes)
-}
-
-// DrawPeers is like Draw, but links can also begin at nodes. sources lists the hosts and nodes at
-// which a link can begin.
-func (h Hammer) DrawPeers(seed int64, hosts, sources, nodes []string) []Spec {
+// Draw returns the random faults for a seed. The same seed always draws the same faults. sources lists the hosts and
+// nodes at which a link can begin.
+func (h Hammer) Draw(seed int64, hosts, sources, nodes []string) []Spec {
 	d := drawer{rng: rand.New(rand.NewPCG(uint64(seed), 0x68616d6d6572)), hosts: hosts, sources: sources, nodes: nodes, busy: map[string]time.Duration{}, taken: map[time.Duration]bool{}}
 	var specs []Spec
 	kinds := slices.Sorted(maps.Keys(h.Weights))

@@ -26,11 +26,11 @@ func TestHammer(t *testing.T) {
 	h := everything()
 	kinds := map[string]int{}
 	for seed := range int64(50) {
-		specs := h.Draw(seed, hosts, nodes)
-		if !reflect.DeepEqual(specs, h.Draw(seed, hosts, nodes)) {
+		specs := h.Draw(seed, hosts, hosts, nodes)
+		if !reflect.DeepEqual(specs, h.Draw(seed, hosts, hosts, nodes)) {
 			t.Fatalf("seed %d draws two schedules", seed)
 		}
-		if reflect.DeepEqual(specs, h.Draw(seed+1, hosts, nodes)) {
+		if reflect.DeepEqual(specs, h.Draw(seed+1, hosts, hosts, nodes)) {
 			t.Fatalf("seeds %d and %d draw one schedule", seed, seed+1)
 		}
 		checkDrawn(t, seed, h, specs)
@@ -84,7 +84,7 @@ func TestHammerWeights(t *testing.T) {
 		h.Weights[name] = 0
 	}
 	h.Weights["delay"] = 3
-	for _, s := range h.Draw(1, []string{"w1"}, []string{"n1"}) {
+	for _, s := range h.Draw(1, []string{"w1"}, []string{"w1"}, []string{"n1"}) {
 		if s.Kind != "delay" || s.Latency <= 0 || s.Jitter > s.Latency {
 			t.Errorf("drawn: %+v", s)
 		}

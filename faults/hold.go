@@ -44,10 +44,7 @@ type held struct {
 }
 
 func (f *held) Start(ctx context.Context) (string, error) {
-	if err := f.apply(ctx, f.rule); err != nil {
-		return "", err
-	}
-	return "", nil // Prove later counts the held messages
+	return "", f.apply(ctx, f.rule) // Prove later counts the held messages
 }
 
 // Prove checks that at least one message was held.

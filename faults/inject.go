@@ -85,13 +85,8 @@ func (f *scheduledFault) targets() []string {
 		return f.spec.Hosts
 	}
 	var links []string
-	for _, h := range f.spec.Hosts {
-		for _, n := range f.spec.Nodes {
-			if h == n {
-				continue
-			}
-			links = append(links, h+">"+n)
-		}
+	for _, p := range f.spec.pairs() {
+		links = append(links, p[0]+">"+p[1])
 	}
 	return links
 }

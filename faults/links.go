@@ -32,17 +32,21 @@ type links struct {
 }
 
 func newLinks(c Controls, s Spec, id string) *links {
-	l := &links{id: id, effectOwner: s.owner, optional: s.Optional, silent: s.Silent, hosts: s.members.hosts}
+	l := newPairLinks(c, s, id, s.pairs())
+	l.optional = s.Optional
+	return l
+}
+
+// pairs returns the links from each host to each node. A node may be in both lists.
+func (s Spec) pairs() (pairs [][2]string) {
 	for _, h := range s.Hosts {
 		for _, n := range s.Nodes {
-			if h == n { // a node may be in both lists
-				continue
+			if h != n {
+				pairs = append(pairs, [2]string{h, n})
 			}
-			l.names = append(l.names, h+">"+n)
-			l.links = append(l.links, c.Link(h, n))
 		}
 	}
-	return l
+	return pairs
 }
 
 // newPairLinks returns the links between the given pairs of hosts and nodes.

@@ -12,34 +12,25 @@ var pauseHost = Kind{
 	Effects: []string{history.StopsHost},
 	Hosts:   true, Heals: true, Keys: []string{"suspend", "await_write"},
 	holds: []property{process},
-	make:  func(c Controls, s Spec, _ string) Fault { return &pausedHost{c, s.Hosts, s.Suspend, s.owner} },
+	make:  newHostPause,
 }
 
-type pausedHost struct {
-	c           Controls
-	hosts       []string
-	suspend     bool
-	effectOwner *effectOwner
-}
-
-func (f *pausedHost) Start(ctx context.Context) (string, error) {
-	return each(f.hosts, func(h string) (string, error) {
-		proof, err := f.c.PauseHost(ctx, h)
-		if err != nil || !f.suspend {
+func newHostPause(c Controls, s Spec, _ string) Fault {
+	pause := func(ctx context.Context, h string) (string, error) {
+		proof, err := c.PauseHost(ctx, h)
+		if err != nil || !s.Suspend {
 			return proof, err
 		}
-		stopped, err := setHostClockRate(ctx, f.c, h, 0)
+		stopped, err := setHostClockRate(ctx, c, h, 0)
 		return proof + ", and " + stopped, err
-	})
-}
-
-func (f *pausedHost) Heal(ctx context.Context) (string, error) {
-	return each(f.hosts, func(h string) (string, error) {
+	}
+	resume := func(ctx context.Context, h string) (string, error) {
 		var errClock error
-		if f.suspend {
-			_, errClock = setHostClockRate(ctx, f.c, h, 1)
+		if s.Suspend {
+			_, errClock = setHostClockRate(ctx, c, h, 1)
 		}
-		proof, err := f.c.ResumeHost(ctx, h)
-		return f.effectOwner.unlessKilled(h, proof, cmp.Or(err, errClock))
-	})
+		proof, err := c.ResumeHost(ctx, h)
+		return s.owner.unlessKilled(h, proof, cmp.Or(err, errClock))
+	}
+	return lasting{instant{s.Hosts, pause}, resume}
 }

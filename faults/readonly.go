@@ -18,7 +18,9 @@ var readOnly = Kind{
 	// The fault turns the server into a replica, which ignores its memory limit and rejects writes.
 	// The fault evict would fail on a replica, so this fault reserves the memory, too.
 	holds: []property{writable, memory}, needs: queryNeeds, endQueries: true,
-	make: func(c Controls, s Spec, _ string) Fault { return &demoted{c, s.Nodes} },
+	make: func(c Controls, s Spec, _ string) Fault {
+		return lasting{instant{s.Nodes, demoted{c}.start}, demoted{c}.heal}
+	},
 }
 
 // The server becomes a replica of this address. Nothing listens there, so the server keeps its
@@ -28,35 +30,28 @@ const deadHost, deadPort = "127.0.0.1", 1
 // probeKey is a key that never exists. Proofs delete it as a test write.
 const probeKey = "lockchaos:probe"
 
-type demoted struct {
-	c     Controls
-	nodes []string
+type demoted struct{ c Controls }
+
+func (f demoted) start(ctx context.Context, n string) (string, error) {
+	if _, err := f.c.Command(ctx, n, "REPLICAOF", deadHost, deadPort); err != nil {
+		return "", err
+	}
+	_, err := f.c.Command(ctx, n, "DEL", cluster.Key(f.c, probeKey))
+	switch {
+	case err == nil:
+		return "", errors.New("it still accepts writes")
+	case !strings.Contains(err.Error(), "READONLY"):
+		return "", fmt.Errorf("a write is refused, but not with READONLY: %w", err)
+	}
+	return "a write is refused with READONLY", nil
 }
 
-func (f *demoted) Start(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) {
-		if _, err := f.c.Command(ctx, n, "REPLICAOF", deadHost, deadPort); err != nil {
-			return "", err
-		}
-		_, err := f.c.Command(ctx, n, "DEL", cluster.Key(f.c, probeKey))
-		switch {
-		case err == nil:
-			return "", errors.New("it still accepts writes")
-		case !strings.Contains(err.Error(), "READONLY"):
-			return "", fmt.Errorf("a write is refused, but not with READONLY: %w", err)
-		}
-		return "a write is refused with READONLY", nil
-	})
-}
-
-func (f *demoted) Heal(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) {
-		if _, err := f.c.Command(ctx, n, "REPLICAOF", "NO", "ONE"); err != nil {
-			return "", err
-		}
-		if _, err := f.c.Command(ctx, n, "DEL", cluster.Key(f.c, probeKey)); err != nil {
-			return "", fmt.Errorf("it does not accept writes yet: %w", err)
-		}
-		return "a write is accepted", nil
-	})
+func (f demoted) heal(ctx context.Context, n string) (string, error) {
+	if _, err := f.c.Command(ctx, n, "REPLICAOF", "NO", "ONE"); err != nil {
+		return "", err
+	}
+	if _, err := f.c.Command(ctx, n, "DEL", cluster.Key(f.c, probeKey)); err != nil {
+		return "", fmt.Errorf("it does not accept writes yet: %w", err)
+	}
+	return "a write is accepted", nil
 }

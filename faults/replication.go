@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"lockchaos/internal/cluster"
+	"lockchaos/internal/protocol/resp"
 )
 
 // group is a master with its replicas and Sentinels.
@@ -49,12 +49,7 @@ func (g group) replication(ctx context.Context, node string) (replication, error
 	if err != nil {
 		return replication{}, err
 	}
-	info := map[string]string{}
-	for line := range strings.Lines(fmt.Sprint(v)) {
-		if k, value, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {
-			info[k] = value
-		}
-	}
+	info := resp.Info(fmt.Sprint(v))
 	r := replication{replica: info["role"] == "slave", up: info["master_link_status"] == "up"}
 	key := "master_repl_offset"
 	if r.replica {

@@ -22,7 +22,7 @@ var restartNode = Kind{
 		if s.Down > 0 { // the schedule starts it again later, while the run goes on
 			return &crashedNode{s.Nodes, newDeath(c, s, id)}
 		}
-		return &restartedNode{c, s.Nodes}
+		return instant{s.Nodes, restartedNode{c}.start}
 	},
 }
 
@@ -52,21 +52,16 @@ func (c losingDisks) CrashNode(ctx context.Context, name string) (string, error)
 	return down + ", " + empty, err
 }
 
-type restartedNode struct {
-	c     Controls
-	nodes []string
-}
+type restartedNode struct{ c Controls }
 
-func (f *restartedNode) Start(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) {
-		down, err := f.c.CrashNode(ctx, n)
-		if err != nil {
-			return "", err
-		}
-		up, err := f.c.StartNode(ctx, n)
-		if err != nil || down == "" || up == "" {
-			return "", err
-		}
-		return down + ", then " + up, nil
-	})
+func (f restartedNode) start(ctx context.Context, n string) (string, error) {
+	down, err := f.c.CrashNode(ctx, n)
+	if err != nil {
+		return "", err
+	}
+	up, err := f.c.StartNode(ctx, n)
+	if err != nil || down == "" || up == "" {
+		return "", err
+	}
+	return down + ", then " + up, nil
 }

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -118,9 +119,7 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 		if !ok {
 			return nil, fmt.Errorf("unknown fault %q", spec.Kind)
 		}
-		if spec.For == 0 {
-			spec.For = spec.Down // the fault ends when the server starts again
-		}
+		spec.For = cmp.Or(spec.For, spec.Down) // the fault ends when the server starts again
 		id := fmt.Sprintf("f%d", i+1)
 		spec.owner = &effectOwner{fmt.Sprintf("%s (%s)", id, spec.Kind), all}
 		s.faults = append(s.faults, &scheduledFault{
@@ -140,11 +139,8 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 }
 
 // Fill sets the default targets of link faults: all hosts and all lock nodes. It also stores the
-// hosts and nodes of the run in each Spec.
-func Fill(specs []Spec, hosts, nodes []string) []Spec { return FillPeers(specs, hosts, nil, nodes) }
-
-// FillPeers is like Fill for a run in which the nodes in peers have links to the other nodes.
-func FillPeers(specs []Spec, hosts, peers, nodes []string) []Spec {
+// hosts and nodes of the run in each Spec. The nodes in peers have links to the other nodes.
+func Fill(specs []Spec, hosts, peers, nodes []string) []Spec {
 	filled := make([]Spec, len(specs))
 	for i, s := range specs {
 		s.members = members{hosts: hosts, nodes: nodes, peers: peers}
@@ -166,11 +162,7 @@ func (s *Schedule) Run(ctx context.Context) {
 	s.ctx, s.stop = context.WithCancel(ctx)
 	s.began = time.Now()
 	for _, f := range s.faults {
-		s.timers.Add(1)
-		go func() {
-			defer s.timers.Done()
-			s.runTimers(f)
-		}()
+		s.timers.Go(func() { s.runTimers(f) })
 	}
 }
 
@@ -373,9 +365,7 @@ func (s *Schedule) awaitOrder(ctx context.Context, o Order) (bool, error) {
 // Done reports whether all faults have ended. After WaitForWork, the work must also have resumed.
 func (s *Schedule) Done() bool {
 	for _, f := range s.faults {
-		select {
-		case <-f.ended:
-		default:
+		if !isClosed(f.ended) {
 			return false
 		}
 	}
@@ -407,12 +397,7 @@ func (s *Schedule) Close() {
 // healBlockers ends the other faults that keep servers from answering, if f needs answers from
 // these servers. Otherwise f would wait for a fault that ends after it.
 func (s *Schedule) healBlockers(f *scheduledFault) {
-	select {
-	case <-f.ended:
-		return
-	default:
-	}
-	if !f.queriesServers() {
+	if isClosed(f.ended) || !f.queriesServers() {
 		return
 	}
 	s.mu.Lock()

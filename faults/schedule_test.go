@@ -212,7 +212,7 @@ func TestProofs(t *testing.T) {
 				}
 				synctest.Test(t, func(t *testing.T) {
 					w := newWorld(mode)
-					s, err := NewSchedule(w, w, Fill([]Spec{spec}, everyone.hosts, everyone.nodes), nil)
+					s, err := NewSchedule(w, w, Fill([]Spec{spec}, everyone.hosts, nil, everyone.nodes), nil)
 					if err != nil {
 						t.Fatal(err)
 					}
@@ -270,7 +270,7 @@ func TestDelayWithinItsJitter(t *testing.T) {
 func TestPartitionCountsFromTheSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(honest)
-		f := partition.make(w, parse(t, `faults: [{fault: partition, hosts: [w1], nodes: [n1], from: at 0s, for: 1s}]`).Faults[0], "f1")
+		f := partition.make(w, alone(parse(t, `faults: [{fault: partition, hosts: [w1], nodes: [n1], from: at 0s, for: 1s}]`).Faults[0]), "f1")
 		time.AfterFunc(silenceTime/2, func() {
 			l := w.link("w1", "n1")
 			l.mu.Lock()
@@ -314,7 +314,7 @@ func TestHealTwice(t *testing.T) {
 			continue
 		}
 		synctest.Test(t, func(t *testing.T) {
-			f := kind.make(newWorld(honest), spec, "f1")
+			f := kind.make(newWorld(honest), alone(spec), "f1")
 			if _, err := f.Start(t.Context()); err != nil {
 				t.Fatalf("%s: %v", spec.Kind, err)
 			}
@@ -368,7 +368,7 @@ func TestFill(t *testing.T) {
 		{Spec{Kind: "crash-node"}, Spec{Kind: "crash-node"}},
 	} {
 		c.want.members = members{hosts: hosts, nodes: nodes}
-		if got := Fill([]Spec{c.spec}, hosts, nodes); !reflect.DeepEqual(got, []Spec{c.want}) {
+		if got := Fill([]Spec{c.spec}, hosts, nil, nodes); !reflect.DeepEqual(got, []Spec{c.want}) {
 			t.Errorf("Fill(%+v) = %+v, want %+v", c.spec, got, c.want)
 		}
 	}
@@ -404,4 +404,10 @@ func TestEndWithinTheStart(t *testing.T) {
 			t.Errorf("%v, want %v and the heal at 60ms:\n%s", got, want, w)
 		}
 	})
+}
+
+// alone prepares a fault for a run without a schedule.
+func alone(s Spec) Spec {
+	s.owner = &effectOwner{"f1", newActiveEffects()}
+	return s
 }

@@ -15,7 +15,7 @@ var slow = Kind{
 	Nodes:   true, Data: true, Heals: true, Keys: []string{"latency"}, check: checkSlow, draw: drawSlow,
 	Changes: "speed",
 	holds:   []property{speed}, needs: []property{down},
-	make: func(c Controls, s Spec, _ string) Fault { return &slowed{c, s.Nodes, s.Latency.D(), s.owner} },
+	make: newSlow,
 }
 
 // Limits of the latency. The proof of a higher latency would take too long. A lower latency could
@@ -42,19 +42,9 @@ func drawSlow(d *drawer, s *Spec) {
 	}
 }
 
-type slowed struct {
-	c           Controls
-	nodes       []string
-	latency     time.Duration
-	effectOwner *effectOwner
-}
-
-func (f *slowed) Start(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) { return f.c.SlowNode(ctx, n, f.latency) })
-}
-
-func (f *slowed) Heal(ctx context.Context) (string, error) {
-	return each(f.nodes, func(n string) (string, error) {
-		return f.effectOwner.healNode(n, func() (string, error) { return f.c.RestoreSpeed(ctx, n) })
-	})
+func newSlow(c Controls, s Spec, _ string) Fault {
+	start := func(ctx context.Context, n string) (string, error) { return c.SlowNode(ctx, n, s.Latency.D()) }
+	return lasting{instant{s.Nodes, start}, func(ctx context.Context, n string) (string, error) {
+		return s.owner.healNode(n, func() (string, error) { return c.RestoreSpeed(ctx, n) })
+	}}
 }

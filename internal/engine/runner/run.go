@@ -231,7 +231,7 @@ func (l *activeRun) run(ctx context.Context) error {
 	if sys := l.Scenario.Lock.Topology(); sys.Replicas > 0 || sys.Elects {
 		peers = l.Scenario.NodeNames()
 	}
-	specs := faults.FillPeers(l.Scenario.PlacedFaults(), l.Scenario.HostNames(), peers, l.Scenario.NodeNames())
+	specs := faults.Fill(l.Scenario.PlacedFaults(), l.Scenario.HostNames(), peers, l.Scenario.NodeNames())
 	schedule, err := faults.NewSchedule(l.rec, l.cluster, specs, l.Scenario.Order)
 	if err != nil {
 		return err

@@ -49,7 +49,7 @@ func allSabotages(t *testing.T) []sabotage {
 			continue
 		}
 		h := faults.Hammer{For: locks.Duration(time.Second), Weights: map[string]int{k.Name: 1}}
-		text, err := yaml.MarshalWithOptions(h.Draw(1, []string{"w1"}, []string{"n1"})[0], yaml.Flow(true))
+		text, err := yaml.MarshalWithOptions(h.Draw(1, []string{"w1"}, []string{"w1"}, []string{"n1"})[0], yaml.Flow(true))
 		if err != nil {
 			t.Fatal(err)
 		}

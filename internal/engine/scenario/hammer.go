@@ -88,7 +88,7 @@ func (s *Scenario) Drawn(seed int64) (*Scenario, error) {
 	if s.failsOver() { // the nodes have links between them
 		linkStarts = append(linkStarts, s.NodeNames()...)
 	}
-	d.Hammer, d.Faults = nil, s.Hammer.DrawPeers(seed, s.HostNames(), linkStarts, s.NodeNames())
+	d.Hammer, d.Faults = nil, s.Hammer.Draw(seed, s.HostNames(), linkStarts, s.NodeNames())
 	// A drawn fault may have no effect. For example, there may be no message to hold.
 	for i := range d.Faults {
 		d.Faults[i].Optional = true
