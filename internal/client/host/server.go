@@ -256,13 +256,11 @@ func (s *Server) warm(ctx context.Context) {
 	defer cancel()
 	var wg sync.WaitGroup
 	for _, c := range s.clients {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			if err := c.PTTL(ctx, s.init.KeyPrefix+"lockchaos:warm").Err(); err != nil {
 				log.Printf("a node does not answer: %v", err)
 			}
-		}()
+		})
 	}
 	wg.Wait()
 }
@@ -417,8 +415,7 @@ func (s *Server) release(ctx context.Context, r Request) error {
 
 // toError converts an error to an error of the protocol.
 func toError(err error) *Error {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e
 	}
 	code := CodeInternal

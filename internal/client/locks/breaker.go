@@ -36,7 +36,15 @@ func (l *breakerLocker) Acquire(ctx context.Context) (*Grant, error) {
 	if err != nil {
 		return nil, l.acquireError(err)
 	}
-	return &Grant{Owner: value, Until: lease.Until(), lease: breakerLease{l, lease}}, nil
+	extend := func(context.Context) (time.Time, error) {
+		err := lease.Extend()
+		return lease.Until(), l.heldError(err == nil, err)
+	}
+	release := func(context.Context) error {
+		err := lease.Unlock()
+		return l.heldError(err == nil, err)
+	}
+	return &Grant{Owner: value, Until: lease.Until(), Extend: extend, Release: release}, nil
 }
 
 // draw returns an owner value, and a number from 0 to 1.
@@ -47,23 +55,4 @@ func (l *breakerLocker) draw() (value string, luck float64, err error) {
 	const grain = 10 * time.Millisecond // far below the range of a delay
 	value, err = l.Value()
 	return value, float64(l.Delay(0)%grain) / float64(grain), err
-}
-
-type breakerLease struct {
-	l *breakerLocker
-	*recipe.Lease
-}
-
-func (s breakerLease) extend(context.Context) (time.Time, error) {
-	if err := s.Extend(); err != nil {
-		return time.Time{}, s.l.heldError(err)
-	}
-	return s.Until(), nil
-}
-
-func (s breakerLease) release(context.Context) error {
-	if err := s.Unlock(); err != nil {
-		return s.l.heldError(err)
-	}
-	return nil
 }

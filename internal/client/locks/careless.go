@@ -45,7 +45,7 @@ func singleSetThenExpire() System {
 		Name:  "single-set-then-expire",
 		About: "SET NX without a TTL, and then PEXPIRE; the release checks the owner, and there is no fencing token",
 		Nodes: 1,
-		New:   func(c Config) (Locker, error) { return &setThenExpire{newSingle(c)}, nil },
+		New:   func(c Config) (Locker, error) { return takenBy(c, setThenExpire), nil },
 	}
 }
 
@@ -54,14 +54,8 @@ var (
 	bareExpire = redis.NewScript(`return redis.call("PEXPIRE", KEYS[1], ARGV[2])`)
 )
 
-type setThenExpire struct{ *singleLocker }
-
-// Acquire tries once.
-func (l *setThenExpire) Acquire(ctx context.Context) (*Grant, error) {
-	owner, err := l.Value()
-	if err != nil {
-		return nil, err
-	}
+// setThenExpire takes the lock without a TTL, and then sets one.
+func setThenExpire(ctx context.Context, l *singleLocker, owner string) (*Grant, error) {
 	start := time.Now()
 	if err := l.set(ctx, owner, 0); err != nil {
 		return nil, err
@@ -69,9 +63,5 @@ func (l *setThenExpire) Acquire(ctx context.Context) (*Grant, error) {
 	if _, err := l.eval(ctx, bareExpire, []string{l.Name}, owner, l.TTL.Milliseconds()); err != nil {
 		return nil, &Error{Kind: ErrUnavailable, Cause: err} // not definite, because the first command has taken the lock
 	}
-	until := start.Add(l.TTL)
-	if !time.Now().Before(until) {
-		return nil, &Error{Kind: ErrTooLate}
-	}
-	return &Grant{Owner: owner, Until: until, lease: &singleLease{l.singleLocker, owner}}, nil
+	return inTime(l.grant(owner, 0, start))
 }

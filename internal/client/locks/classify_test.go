@@ -56,7 +56,7 @@ func TestClassify(t *testing.T) {
 		if got := words(l.acquireError(c.err)); got != c.acquire {
 			t.Errorf("%s: acquire: %s, want %s", c.name, got, c.acquire)
 		}
-		if got := words(l.heldError(c.err)); got != c.held {
+		if got := words(l.heldError(false, c.err).(*Error)); got != c.held {
 			t.Errorf("%s: held: %s, want %s", c.name, got, c.held)
 		}
 	}

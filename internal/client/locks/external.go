@@ -24,11 +24,7 @@ var errNoTokens = errors.New("this cluster has no token service")
 // newSingleSeparateToken returns the lock of the system single, with tokens from a separate service
 // or from the host's clock.
 func newSingleSeparateToken(c Config) (Locker, error) {
-	l, err := newMintApart(c, withoutToken)
-	if err != nil {
-		return nil, err
-	}
-	t := &tokenLocker{Locker: l, Config: c}
+	t := &tokenLocker{Locker: takenBy(c, withoutToken), Config: c}
 	t.mint = t.external
 	if c.Options.Token == TokenClock {
 		t.mint = t.clock

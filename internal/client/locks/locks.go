@@ -25,34 +25,15 @@ type Grant struct {
 	Lost   <-chan struct{} // closed when the library knows that the lock is lost; may be nil
 	Nested Nester          // nil if the lock is not reentrant
 
-	lease lease // how this grant is extended and released
+	// Extend sets the lease to a full TTL from now, and returns its new end.
+	Extend  func(context.Context) (time.Time, error)
+	Release func(context.Context) error
 }
 
-// lease is one held lock of one system.
-type lease interface {
-	// extend returns the new end of the lease.
-	extend(ctx context.Context) (time.Time, error)
-	release(ctx context.Context) error
-}
-
-// NewGrant returns a grant whose methods call the given functions.
+// NewGrant returns a grant that is extended and released by the given functions.
 func NewGrant(until time.Time, extend func(context.Context) (time.Time, error), release func(context.Context) error) *Grant {
-	return &Grant{Until: until, lease: leaseFuncs{extend, release}}
+	return &Grant{Until: until, Extend: extend, Release: release}
 }
-
-type leaseFuncs struct {
-	renew func(context.Context) (time.Time, error)
-	free  func(context.Context) error
-}
-
-func (c leaseFuncs) extend(ctx context.Context) (time.Time, error) { return c.renew(ctx) }
-func (c leaseFuncs) release(ctx context.Context) error             { return c.free(ctx) }
-
-// Extend sets the lease to a full TTL from now, and returns its new end.
-func (g *Grant) Extend(ctx context.Context) (time.Time, error) { return g.lease.extend(ctx) }
-
-// Release releases the lock.
-func (g *Grant) Release(ctx context.Context) error { return g.lease.release(ctx) }
 
 // Locker acquires one named lock.
 type Locker interface {
@@ -225,6 +206,20 @@ func (e *Error) Error() string {
 		return e.Kind.Error()
 	}
 	return e.Kind.Error() + ": " + strings.ReplaceAll(e.Cause.Error(), "\n", "; ")
+}
+
+// Unavailable returns the error of a call with an unknown effect, and nil for nil.
+func Unavailable(err error) error { return Classify(err, nil) }
+
+// Classify converts an error of a library, and returns nil for nil. One of its definite answers gets the given kind.
+func Classify(err, kind error, definite ...error) error {
+	switch {
+	case err == nil:
+		return nil
+	case slices.ContainsFunc(definite, func(answer error) bool { return errors.Is(err, answer) }):
+		return &Error{Kind: kind, Definite: true, Cause: err}
+	}
+	return &Error{Kind: ErrUnavailable, Cause: err}
 }
 
 // Unwrap lets errors.Is find the kind and the cause.

@@ -13,7 +13,7 @@ func singleMintAfter() System {
 		Name:  "single-mint-after",
 		About: "like single, but it fetches the token after the SET, so a paused worker can get a higher token than the next holder",
 		Nodes: 1, Mints: true, Careless: true,
-		New: func(c Config) (Locker, error) { return newMintApart(c, mintAfter) },
+		New: func(c Config) (Locker, error) { return takenBy(c, mintAfter), nil },
 	}
 }
 
@@ -24,27 +24,15 @@ func singleMintBefore() System {
 		Name:  "single-mint-before",
 		About: "like single, but the token comes from a command before the SET",
 		Nodes: 1, Mints: true,
-		New: func(c Config) (Locker, error) { return newMintApart(c, mintBefore) },
+		New: func(c Config) (Locker, error) { return takenBy(c, mintBefore), nil },
 	}
 }
 
-// mintApart mints the token by a separate command.
-type mintApart struct {
-	*singleLocker
-	acquire func(ctx context.Context, l *singleLocker, owner string) (*Grant, error)
-}
-
-func newMintApart(c Config, acquire func(context.Context, *singleLocker, string) (*Grant, error)) (Locker, error) {
-	return &mintApart{newSingle(c), acquire}, nil
-}
-
-// Acquire tries once.
-func (l *mintApart) Acquire(ctx context.Context) (*Grant, error) {
-	owner, err := l.Value()
-	if err != nil {
-		return nil, err
-	}
-	return l.acquire(ctx, l.singleLocker, owner)
+// takenBy returns the lock of the system single, with other commands for a try.
+func takenBy(c Config, take func(context.Context, *singleLocker, string) (*Grant, error)) Locker {
+	l := newSingle(c)
+	l.take = func(ctx context.Context, owner string) (*Grant, error) { return take(ctx, l, owner) }
+	return l
 }
 
 func mintAfter(ctx context.Context, l *singleLocker, owner string) (*Grant, error) {
@@ -65,7 +53,7 @@ func withoutToken(ctx context.Context, l *singleLocker, owner string) (*Grant, e
 	if err := l.set(ctx, owner, l.TTL); err != nil {
 		return nil, err
 	}
-	return &Grant{Owner: owner, Until: start.Add(l.TTL), lease: &singleLease{l, owner}}, nil
+	return l.grant(owner, 0, start), nil
 }
 
 func mintBefore(ctx context.Context, l *singleLocker, owner string) (*Grant, error) {
@@ -77,11 +65,7 @@ func mintBefore(ctx context.Context, l *singleLocker, owner string) (*Grant, err
 	if err := l.set(ctx, owner, l.TTL); err != nil {
 		return nil, err
 	}
-	until := start.Add(l.TTL)
-	if !time.Now().Before(until) {
-		return nil, &Error{Kind: ErrTooLate}
-	}
-	return &Grant{Owner: owner, Token: token, Until: until, lease: &singleLease{l, owner}}, nil
+	return inTime(l.grant(owner, token, start))
 }
 
 // set takes the lock with a single command. With a TTL of 0, the lock never expires.

@@ -109,28 +109,12 @@ func (l *redsyncLocker) Acquire(ctx context.Context) (*Grant, error) {
 	if err != nil {
 		return nil, l.acquireError(err)
 	}
-	return &Grant{Owner: m.Value(), Until: m.Until(), lease: &redsyncLease{l, m}}, nil
-}
-
-type redsyncLease struct {
-	l *redsyncLocker
-	m *redsync.Mutex
-}
-
-func (s *redsyncLease) extend(ctx context.Context) (time.Time, error) {
-	ok, err := s.m.ExtendContext(ctx)
-	if ok {
-		return s.m.Until(), nil
+	extend := func(ctx context.Context) (time.Time, error) {
+		err := l.heldError(m.ExtendContext(ctx))
+		return m.Until(), err
 	}
-	return time.Time{}, s.l.heldError(err)
-}
-
-func (s *redsyncLease) release(ctx context.Context) error {
-	ok, err := s.m.UnlockContext(ctx)
-	if ok {
-		return nil
-	}
-	return s.l.heldError(err)
+	release := func(ctx context.Context) error { return l.heldError(m.UnlockContext(ctx)) }
+	return &Grant{Owner: m.Value(), Until: m.Until(), Extend: extend, Release: release}, nil
 }
 
 // acquireError classifies an error of Lock. Before Lock returns, redsync releases the nodes that it
@@ -148,10 +132,13 @@ func (l *redsyncLocker) acquireError(err error) *Error {
 	}
 }
 
-// heldError classifies an error of Unlock or Extend. The lock is certainly lost if too few nodes
+// heldError classifies the result of Unlock or Extend. The lock is certainly lost if too few nodes
 // for a quorum may still have it.
-func (l *redsyncLocker) heldError(err error) *Error {
-	if l.outvoted(count(err)) {
+func (l *redsyncLocker) heldError(ok bool, err error) error {
+	switch {
+	case ok:
+		return nil
+	case l.outvoted(count(err)):
 		return &Error{Kind: ErrLost, Definite: true, Cause: err}
 	}
 	return &Error{Kind: ErrUnavailable, Cause: err}
@@ -167,9 +154,6 @@ type votes struct {
 }
 
 func count(err error) votes {
-	if err == nil {
-		return votes{}
-	}
 	if joined, ok := err.(interface{ Unwrap() []error }); ok {
 		var v votes
 		for _, e := range joined.Unwrap() {

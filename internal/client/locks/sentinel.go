@@ -1,6 +1,7 @@
 package locks
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,91 +27,60 @@ const defaultWait = 100 * time.Millisecond
 
 func newSentinel(c Config) (Locker, error) {
 	l := newSingle(c)
-	if c.Options.Wait == 0 {
-		return l, nil
+	if c.Options.Wait != 0 {
+		l.take = l.takeAndWait
 	}
-	return &waitingLocker{l}, nil
+	return l, nil
 }
 
-// waitingLocker sends WAIT after each acquire. The master answers with the number of replicas that
+// tooFew returns an error if WAIT has counted too few replicas.
+func (l *singleLocker) tooFew(acked int64) error {
+	if acked >= int64(l.Options.Wait) {
+		return nil
+	}
+	return fmt.Errorf("%d of %d replicas have acknowledged the lock", acked, l.Options.Wait)
+}
+
+// takeAndWait sends WAIT after the acquire. The master answers with the number of replicas that
 // have the lock.
-type waitingLocker struct{ *singleLocker }
-
-// tooFewError says that WAIT counted too few replicas.
-type tooFewError struct {
-	acked int64
-	want  int
-}
-
-func (e *tooFewError) Error() string {
-	return fmt.Sprintf("%d of %d replicas have acknowledged the lock", e.acked, e.want)
-}
-
-func (l *waitingLocker) Acquire(ctx context.Context) (*Grant, error) {
-	owner, err := l.Value()
-	if err != nil {
-		return nil, err
-	}
+func (l *singleLocker) takeAndWait(ctx context.Context, owner string) (*Grant, error) {
 	start := time.Now()
-	token, acked, err := l.evalWait(ctx, setAndMint, []string{l.Name, l.Name + ":token"}, owner, l.TTL.Milliseconds())
+	token, acked, err := l.evalWait(ctx, setAndMint, []string{l.Name, l.counter}, owner, l.TTL.Milliseconds())
 	if err != nil {
 		return nil, err
 	}
 	if token == 0 {
 		return nil, &Error{Kind: ErrRefused, Definite: true}
 	}
-	lease := &singleLease{l.singleLocker, owner}
-	if l.Options.WaitChecked && acked < int64(l.Options.Wait) {
-		return nil, l.giveBack(ctx, lease, acked)
-	}
-	until := start.Add(l.TTL)
-	if !time.Now().Before(until) {
-		return nil, &Error{Kind: ErrTooLate}
+	g := l.grant(owner, token, start)
+	if cause := l.tooFew(acked); cause != nil && l.Options.WaitChecked {
+		err := g.Release(ctx) // if this fails, the lock may stay taken until the end of its TTL
+		return nil, &Error{Kind: ErrUnavailable, Definite: err == nil, Cause: errors.Join(cause, err)}
 	}
 	if l.Options.WaitOnExtend {
-		return &Grant{Owner: owner, Token: token, Until: until, lease: &waitingLease{lease, l}}, nil
+		g.Extend = func(ctx context.Context) (time.Time, error) { return l.extendAndWait(ctx, owner) }
 	}
-	return &Grant{Owner: owner, Token: token, Until: until, lease: lease}, nil
+	return inTime(g)
 }
 
-// waitingLease sends WAIT after each extend. A master that is cut off still confirms an extend, but its successor
+// extendAndWait sends WAIT after the extend. A master that is cut off still confirms an extend, but its successor
 // has only the earlier expiry.
-type waitingLease struct {
-	*singleLease
-	locker *waitingLocker
-}
-
-func (s *waitingLease) extend(ctx context.Context) (time.Time, error) {
-	l, start := s.locker, time.Now()
-	extended, acked, err := l.evalWait(ctx, l.expire, []string{l.Name}, s.owner, l.TTL.Milliseconds())
+func (l *singleLocker) extendAndWait(ctx context.Context, owner string) (time.Time, error) {
+	start := time.Now()
+	extended, acked, err := l.evalWait(ctx, l.expire, []string{l.Name}, owner, l.TTL.Milliseconds())
 	switch {
 	case err != nil:
 		return time.Time{}, err
 	case extended == 0:
 		return time.Time{}, &Error{Kind: ErrLost, Definite: true}
-	case acked < int64(l.Options.Wait):
-		return time.Time{}, &Error{Kind: ErrUnavailable, Cause: &tooFewError{acked, l.Options.Wait}}
 	}
-	return start.Add(l.TTL), nil
-}
-
-// giveBack releases a lock that too few replicas have. If the release fails, the lock may stay
-// taken until the end of its TTL.
-func (l *waitingLocker) giveBack(ctx context.Context, lease *singleLease, acked int64) error {
-	cause := &tooFewError{acked, l.Options.Wait}
-	if err := lease.release(ctx); err != nil {
-		return &Error{Kind: ErrUnavailable, Cause: errors.Join(cause, err)}
-	}
-	return &Error{Kind: ErrUnavailable, Definite: true, Cause: cause}
+	return start.Add(l.TTL), Unavailable(l.tooFew(acked))
 }
 
 // evalWait sends a script and a WAIT in one pipeline, because WAIT counts the replicas that have
 // the writes of its own connection.
-func (l *waitingLocker) evalWait(ctx context.Context, s *redis.Script, keys []string, args ...any) (token, acked int64, err error) {
-	timeout := l.Options.WaitTimeout.D()
-	if timeout == 0 {
-		timeout = defaultWait
-	}
+func (l *singleLocker) evalWait(ctx context.Context, s *redis.Script, keys []string, args ...any) (token, acked int64, err error) {
+	timeout := cmp.Or(l.Options.WaitTimeout.D(), defaultWait)
 	send := func(eval func(redis.Scripter) *redis.Cmd) error {
 		var script, wait *redis.Cmd
 		_, _ = l.Clients[0].Pipelined(ctx, func(p redis.Pipeliner) error { // each command has its own error

@@ -3,26 +3,20 @@ package locks
 import (
 	"fmt"
 	"runtime"
-
-	"lockchaos/internal/client/locks/clients"
 )
 
-// client returns the constructor of a client that needs a large library. Separate packages add such clients, so that a
-// program without them stays small.
+// Clients has the constructors of the clients that need a large library. Separate packages add them in their init
+// functions, so that a program without them stays small.
+var Clients = map[string]func(Config) (Locker, error){}
+
+// client returns a constructor that looks into Clients when it is called.
 func client(system string) func(Config) (Locker, error) {
 	return func(c Config) (Locker, error) {
-		open, ok := clients.Open[system]
+		open, ok := Clients[system]
 		if !ok {
 			return nil, fmt.Errorf("this program was built without the client of %s", system)
 		}
-		l, err := open(clients.Config{
-			Nodes: c.Nodes, Password: c.Password, Name: c.Name, Host: c.Host, Careful: c.Careful, TTL: c.TTL,
-			KeepAlive: c.Options.KeepAlive.D(), RequestTimeout: c.Options.RequestTimeout.D(), ForRequest: c.Options.ForRequest,
-		})
-		if err != nil {
-			return nil, err
-		}
-		return l.(Locker), nil
+		return open(c)
 	}
 }
 

@@ -56,14 +56,17 @@ type singleLocker struct {
 	expire, del *redis.Script // scripts with the lock as KEYS, and the owner and the new TTL as ARGV
 	server      redis.Scripter
 	send        func(*redis.Script, context.Context, redis.Scripter, []string, ...any) *redis.Cmd
-	counter     string // the key of the token counter
+	counter     string                                                  // the key of the token counter
+	take        func(ctx context.Context, owner string) (*Grant, error) // the commands of one try
 }
 
 func newSingle(c Config) *singleLocker {
 	if c.Value == nil {
 		c.Value = randomValue
 	}
-	return &singleLocker{c, compareExtend, compareDelete, c.Clients[0], (*redis.Script).Run, c.Name + ":token"}
+	l := &singleLocker{c, compareExtend, compareDelete, c.Clients[0], (*redis.Script).Run, c.Name + ":token", nil}
+	l.take = l.setAndMint
+	return l
 }
 
 func randomValue() (string, error) {
@@ -72,11 +75,16 @@ func randomValue() (string, error) {
 	return hex.EncodeToString(b), err
 }
 
+// Acquire tries once.
 func (l *singleLocker) Acquire(ctx context.Context) (*Grant, error) {
 	owner, err := l.Value()
 	if err != nil {
 		return nil, err
 	}
+	return l.take(ctx, owner)
+}
+
+func (l *singleLocker) setAndMint(ctx context.Context, owner string) (*Grant, error) {
 	start := time.Now()
 	token, err := l.eval(ctx, setAndMint, []string{l.Name, l.counter}, owner, l.TTL.Milliseconds())
 	if err != nil {
@@ -85,42 +93,44 @@ func (l *singleLocker) Acquire(ctx context.Context) (*Grant, error) {
 	if token == 0 {
 		return nil, &Error{Kind: ErrRefused, Definite: true}
 	}
-	until := start.Add(l.TTL)
-	if !time.Now().Before(until) {
+	return inTime(l.grant(owner, token, start))
+}
+
+// grant returns the grant of a try that began at start.
+func (l *singleLocker) grant(owner string, token int64, start time.Time) *Grant {
+	return &Grant{
+		Owner: owner, Token: token, Until: start.Add(l.TTL),
+		Extend:  func(ctx context.Context) (time.Time, error) { return l.extend(ctx, owner) },
+		Release: func(ctx context.Context) error { return l.whileHeld(ctx, l.del, owner) },
+	}
+}
+
+// inTime refuses a grant whose lease is already over.
+func inTime(g *Grant) (*Grant, error) {
+	if !time.Now().Before(g.Until) {
 		return nil, &Error{Kind: ErrTooLate}
 	}
-	return &Grant{Owner: owner, Token: token, Until: until, lease: &singleLease{l, owner}}, nil
+	return g, nil
 }
 
-type singleLease struct {
-	l     *singleLocker
-	owner string
-}
-
-func (s *singleLease) extend(ctx context.Context) (time.Time, error) {
+func (l *singleLocker) extend(ctx context.Context, owner string) (time.Time, error) {
 	start := time.Now()
-	n, err := s.l.eval(ctx, s.l.expire, []string{s.l.Name}, s.owner, s.l.TTL.Milliseconds())
-	if err != nil {
+	if err := l.whileHeld(ctx, l.expire, owner, l.TTL.Milliseconds()); err != nil {
 		return time.Time{}, err
 	}
-	if n == 0 {
-		return time.Time{}, &Error{Kind: ErrLost, Definite: true}
-	}
-	if s.l.Stepped && time.Since(start) >= s.l.TTL { // elsewhere the caller looks at the clock, and saved runs replay that
+	if l.Stepped && time.Since(start) >= l.TTL { // elsewhere the caller looks at the clock, and saved runs replay that
 		return time.Time{}, &Error{Kind: ErrLost}
 	}
-	return start.Add(s.l.TTL), nil
+	return start.Add(l.TTL), nil
 }
 
-func (s *singleLease) release(ctx context.Context) error {
-	n, err := s.l.eval(ctx, s.l.del, []string{s.l.Name}, s.owner)
-	if err != nil {
-		return err
-	}
-	if n == 0 {
+// whileHeld runs a script that returns 0 if the owner has lost the lock.
+func (l *singleLocker) whileHeld(ctx context.Context, s *redis.Script, args ...any) error {
+	n, err := l.eval(ctx, s, []string{l.Name}, args...)
+	if err == nil && n == 0 {
 		return &Error{Kind: ErrLost, Definite: true}
 	}
-	return nil
+	return err
 }
 
 // eval runs a script on the one node and returns its number.

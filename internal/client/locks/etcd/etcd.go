@@ -11,21 +11,20 @@ import (
 	"go.etcd.io/etcd/client/v3/concurrency"
 
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/client/locks/clients"
 )
 
-func init() { clients.Add("etcd", open) }
+func init() { locks.Clients["etcd"] = open }
 
 type locker struct {
-	clients.Config
+	locks.Config
 	client *clientv3.Client
 
 	mu      sync.Mutex
 	session *concurrency.Session // one session for the whole process, as the documentation of etcd recommends
 }
 
-func open(c clients.Config) (locks.Locker, error) {
-	keepAlive := c.KeepAlive
+func open(c locks.Config) (locks.Locker, error) {
+	keepAlive := c.Options.KeepAlive.D()
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints: c.Nodes, DialTimeout: 5 * time.Second, DialKeepAliveTime: keepAlive / 2, DialKeepAliveTimeout: keepAlive / 2,
 	})
@@ -34,7 +33,7 @@ func open(c clients.Config) (locks.Locker, error) {
 
 // request calls f with the time limit of one request.
 func (l *locker) request(ctx context.Context, f func(context.Context) error) error {
-	ctx, cancel := l.ForRequest(ctx)
+	ctx, cancel := l.Options.ForRequest(ctx)
 	defer cancel()
 	return f(ctx)
 }
@@ -44,7 +43,7 @@ func (l *locker) request(ctx context.Context, f func(context.Context) error) err
 func (l *locker) change(ctx context.Context, s *concurrency.Session, f func(context.Context) error) error {
 	err := l.request(ctx, f)
 	isUnknown := err != nil && !errors.Is(err, concurrency.ErrLocked) && !errors.Is(err, concurrency.ErrLockReleased)
-	if isUnknown && l.RequestTimeout > 0 {
+	if isUnknown && l.Options.RequestTimeout.D() > 0 {
 		s.Orphan()
 		go s.Close() // if this fails too, the lease expires
 	}
@@ -109,11 +108,5 @@ func ended(s *concurrency.Session) bool {
 // failed converts an error of the client. If the lock was taken or already released, the result has
 // the given kind.
 func failed(err, kind error) error {
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, concurrency.ErrLocked), errors.Is(err, concurrency.ErrLockReleased):
-		return &locks.Error{Kind: kind, Definite: true, Cause: err}
-	}
-	return &locks.Error{Kind: locks.ErrUnavailable, Cause: err}
+	return locks.Classify(err, kind, concurrency.ErrLocked, concurrency.ErrLockReleased)
 }

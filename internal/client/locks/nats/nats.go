@@ -4,7 +4,6 @@ package nats
 
 import (
 	"context"
-	"errors"
 	"strings"
 	"time"
 
@@ -13,21 +12,20 @@ import (
 	"github.com/nats-io/nuid"
 
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/client/locks/clients"
 )
 
 // Bucket is the name of the bucket that stores the lock. It must exist before a client starts.
 const Bucket = "locks"
 
-func init() { clients.Add("nats", open) }
+func init() { locks.Clients["nats"] = open }
 
 type locker struct {
-	clients.Config
+	locks.Config
 	conn   *nats.Conn
 	bucket jetstream.KeyValue // the TTL of its entries is the lease
 }
 
-func open(c clients.Config) (locks.Locker, error) {
+func open(c locks.Config) (locks.Locker, error) {
 	conn, err := nats.Connect(strings.Join(c.Nodes, ","))
 	if err != nil {
 		return nil, failed(err, locks.ErrUnavailable)
@@ -79,11 +77,5 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 
 // failed converts an error of the client. If the revisions conflict, the result has the given kind.
 func failed(err, kind error) error {
-	switch {
-	case err == nil:
-		return nil
-	case errors.Is(err, jetstream.ErrKeyExists), errors.Is(err, jetstream.ErrKeyRevisionMismatch):
-		return &locks.Error{Kind: kind, Definite: true, Cause: err}
-	}
-	return &locks.Error{Kind: locks.ErrUnavailable, Cause: err}
+	return locks.Classify(err, kind, jetstream.ErrKeyExists, jetstream.ErrKeyRevisionMismatch)
 }

@@ -14,20 +14,19 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/client/locks/clients"
 )
 
 func init() {
-	clients.Add("postgres", func(c clients.Config) (locks.Locker, error) { return &locker{Config: c, conns: 1}, nil })
-	clients.Add("postgres-transaction", func(c clients.Config) (locks.Locker, error) {
+	locks.Clients["postgres"] = func(c locks.Config) (locks.Locker, error) { return &locker{Config: c, conns: 1}, nil }
+	locks.Clients["postgres-transaction"] = func(c locks.Config) (locks.Locker, error) {
 		return &locker{Config: c, conns: 1, transaction: true}, nil
-	})
-	clients.Add("postgres-pool", func(c clients.Config) (locks.Locker, error) { return &locker{Config: c, conns: 2}, nil })
+	}
+	locks.Clients["postgres-pool"] = func(c locks.Config) (locks.Locker, error) { return &locker{Config: c, conns: 2}, nil }
 }
 
 // locker uses its connections in turn.
 type locker struct {
-	clients.Config
+	locks.Config
 	conns       int
 	transaction bool // the lock belongs to a transaction, not to a session
 
@@ -57,7 +56,7 @@ func (l *locker) connect(ctx context.Context) (*pgx.Conn, error) {
 	if len(l.Nodes) > 1 {
 		url += "&target_session_attrs=read-write"
 	}
-	if seconds := int(l.KeepAlive.Seconds()); seconds > 0 {
+	if seconds := int(l.Options.KeepAlive.D().Seconds()); seconds > 0 {
 		// tcp_user_timeout also covers a reply that was never acknowledged.
 		url += fmt.Sprintf("&tcp_keepalives_idle=1&tcp_keepalives_interval=1&tcp_keepalives_count=%d&tcp_user_timeout=%d", seconds-1, 1000*seconds)
 	}
@@ -65,8 +64,8 @@ func (l *locker) connect(ctx context.Context) (*pgx.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	config.ConnectTimeout = l.RequestTimeout // for each server
-	if len(l.Nodes) > 1 {                    // without a limit, a silent primary would hide its successor
+	config.ConnectTimeout = l.Options.RequestTimeout.D() // for each server
+	if len(l.Nodes) > 1 {                                // without a limit, a silent primary would hide its successor
 		config.ConnectTimeout = cmp.Or(config.ConnectTimeout, 2*time.Second)
 	}
 	return pgx.ConnectConfig(ctx, config)
@@ -85,15 +84,15 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 	defer l.mu.Unlock()
 	c, err := l.conn(ctx)
 	if err != nil {
-		return nil, unavailable(err)
+		return nil, locks.Unavailable(err)
 	}
-	ctx, cancel := l.ForRequest(ctx)
+	ctx, cancel := l.Options.ForRequest(ctx)
 	defer cancel()
 	take := "pg_try_advisory_lock"
 	if l.transaction {
 		take = "pg_try_advisory_xact_lock"
 		if _, err := c.Exec(ctx, "BEGIN"); err != nil {
-			return nil, unavailable(err)
+			return nil, locks.Unavailable(err)
 		}
 	}
 	ok, process, err := l.query(ctx, c, take)
@@ -102,14 +101,14 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 	}
 	switch {
 	case err != nil:
-		return nil, unavailable(err)
+		return nil, locks.Unavailable(err)
 	case !ok:
 		return nil, &locks.Error{Kind: locks.ErrRefused, Definite: true}
 	}
 	extend := func(ctx context.Context) (time.Time, error) { // there is no lease: the lock lasts as long as its connection
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		ctx, cancel := l.ForRequest(ctx)
+		ctx, cancel := l.Options.ForRequest(ctx)
 		defer cancel()
 		if err := c.Ping(ctx); err != nil {
 			return time.Time{}, &locks.Error{Kind: locks.ErrLost, Cause: err}
@@ -124,28 +123,24 @@ func (l *locker) Acquire(ctx context.Context) (*locks.Grant, error) {
 func (l *locker) release(ctx context.Context, c *pgx.Conn) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	ctx, cancel := l.ForRequest(ctx)
+	ctx, cancel := l.Options.ForRequest(ctx)
 	defer cancel()
 	if l.transaction {
-		if _, err := c.Exec(ctx, "COMMIT"); err != nil {
-			return unavailable(err)
-		}
-		return nil
+		_, err := c.Exec(ctx, "COMMIT")
+		return locks.Unavailable(err)
 	}
 	if l.conns > 1 { // a pool may return another connection, which does not hold the lock
 		var err error
 		if c, err = l.conn(ctx); err != nil {
-			return unavailable(err)
+			return locks.Unavailable(err)
 		}
 	}
 	ok, _, err := l.query(ctx, c, "pg_advisory_unlock")
 	switch {
 	case err != nil:
-		return unavailable(err)
+		return locks.Unavailable(err)
 	case !ok:
 		return &locks.Error{Kind: locks.ErrLost, Definite: true, Cause: errors.New("this connection does not hold the lock")}
 	}
 	return nil
 }
-
-func unavailable(err error) error { return &locks.Error{Kind: locks.ErrUnavailable, Cause: err} }

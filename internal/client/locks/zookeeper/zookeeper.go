@@ -3,27 +3,25 @@ package zookeeper
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
 
 	"github.com/go-zookeeper/zk"
 
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/client/locks/clients"
 )
 
-func init() { clients.Add("go-zookeeper", open) }
+func init() { locks.Clients["go-zookeeper"] = open }
 
 type locker struct {
-	clients.Config
+	locks.Config
 	conn *zk.Conn // one for the whole process, as usual
 
 	mu    sync.Mutex
 	ended chan struct{} // closed and replaced when the session of the client may have ended
 }
 
-func open(c clients.Config) (locks.Locker, error) {
+func open(c locks.Config) (locks.Locker, error) {
 	l := &locker{Config: c, ended: make(chan struct{})}
 	conn, _, err := zk.Connect(c.Nodes, c.TTL, zk.WithEventCallback(l.onEvent))
 	l.conn = conn
@@ -61,7 +59,7 @@ func (l *locker) Acquire(context.Context) (*locks.Grant, error) {
 	select {
 	case err := <-got:
 		if err != nil {
-			return nil, unavailable(err)
+			return nil, locks.Unavailable(err)
 		}
 	case <-time.After(l.TTL):
 		go func() {
@@ -76,22 +74,11 @@ func (l *locker) Acquire(context.Context) (*locks.Grant, error) {
 		if err == nil && lost != l.lost() {
 			return time.Time{}, &locks.Error{Kind: locks.ErrLost, Definite: true}
 		}
-		return time.Time{}, unavailable(err)
+		return time.Time{}, locks.Unavailable(err)
 	}
 	g := locks.NewGrant(time.Time{}, extend, func(context.Context) error {
-		err := lock.Unlock()
-		if errors.Is(err, zk.ErrNoNode) {
-			return &locks.Error{Kind: locks.ErrLost, Definite: true, Cause: err}
-		}
-		return unavailable(err)
+		return locks.Classify(lock.Unlock(), locks.ErrLost, zk.ErrNoNode)
 	})
 	g.Lost = lost
 	return g, nil
-}
-
-func unavailable(err error) error {
-	if err == nil {
-		return nil
-	}
-	return &locks.Error{Kind: locks.ErrUnavailable, Cause: err}
 }
