@@ -12,7 +12,7 @@ import (
 	"lockchaos/internal/client/host"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/cluster/local/wire"
+	"lockchaos/internal/protocol/resp"
 	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -68,7 +68,7 @@ func TestFailover(t *testing.T) {
 			t.Fatal(err)
 		}
 		stalltest.Until(t, "the old master is a replica", func() bool {
-			return wire.Fields(c.Direct(old).Info(deadline(t), "replication").Val())["master_link_status"] == "up"
+			return resp.Info(c.Direct(old).Info(deadline(t), "replication").Val())["master_link_status"] == "up"
 		})
 		t.Logf("a replica in %v", time.Since(start))
 	}
@@ -178,7 +178,7 @@ func runIDOf(t *testing.T, client *redis.Client) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return wire.Fields(info)["run_id"]
+	return resp.Info(info)["run_id"]
 }
 
 func TestNoFailover(t *testing.T) {

@@ -39,3 +39,14 @@ func (c *Cluster) InitOf(name string, init host.Init, direct bool) (host.Init, e
 	}
 	return init, nil
 }
+
+// linksByAnnounced maps each address that a node announces to the link from a host to this node.
+func (c *Cluster) linksByAnnounced(host string) map[string]string {
+	addresses := map[string]string{}
+	for _, n := range c.group.Nodes {
+		if n.Announced.IsValid() {
+			addresses[n.Announced.String()] = c.links[pair{host, n.Name}].Addr()
+		}
+	}
+	return addresses
+}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -64,7 +63,7 @@ func (c *Cluster) StartHost(
 	if init, err = c.InitOf(name, init, false); err != nil {
 		return nil, err
 	}
-	h, err := c.launch(spec, func(in, out *os.File) host.Host { return c.machine.NewHost(name, in, out, events) })
+	h, err := c.launch(spec, func(in, out *os.File) host.Host { return host.NewClient(name, in, out, events) })
 	if err != nil {
 		return nil, err
 	}
@@ -128,12 +127,12 @@ func (c *Cluster) launch(spec cluster.HostSpec, connect func(in, out *os.File) h
 	if command[0] == cluster.Self {
 		command = append([]string{c.machine.Command[0]}, command[1:]...)
 	}
-	log, err := os.OpenFile(c.logOf(spec.Name), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
+	log, from, err := process.OpenLog(c.logOf(spec.Name))
 	if err != nil {
 		return nil, fmt.Errorf("worker %s: cannot open its log: %w", spec.Name, err)
 	}
 	defer log.Close()
-	h, err := c.spawnHost(spec, command, log, connect)
+	h, err := c.spawnHost(spec, command, log, from, connect)
 	if err != nil {
 		return nil, fmt.Errorf("%w (in the directory %q)", err, cmp.Or(spec.Dir, "."))
 	}
@@ -147,7 +146,7 @@ func (c *Cluster) launch(spec cluster.HostSpec, connect func(in, out *os.File) h
 }
 
 func (c *Cluster) spawnHost(
-	spec cluster.HostSpec, command []string, log *os.File, connect func(in, out *os.File) host.Host,
+	spec cluster.HostSpec, command []string, log *os.File, from int64, connect func(in, out *os.File) host.Host,
 ) (*hostProc, error) {
 	// Do not use the pipes of exec.Cmd: they would be closed before the last lines are read.
 	inRead, inWrite, err := os.Pipe()
@@ -158,10 +157,6 @@ func (c *Cluster) spawnHost(
 	if err != nil {
 		_, _ = inRead.Close(), inWrite.Close()
 		return nil, err
-	}
-	from, err := log.Seek(0, io.SeekEnd)
-	if err != nil {
-		return nil, errors.Join(err, inRead.Close(), inWrite.Close(), outRead.Close(), outWrite.Close())
 	}
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Dir, cmd.Env = spec.Dir, append(process.Environment(c.machine.work.Dir), spec.Env...)

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/clock"
 	"lockchaos/internal/cluster/local/links"
+	"lockchaos/internal/cluster/local/process"
 	"lockchaos/internal/cluster/local/redisserver"
 	"lockchaos/internal/cluster/local/service"
 )
@@ -111,12 +113,8 @@ func programOf(s service.Service) string {
 func version(ctx context.Context, path string) string {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, path, "--version").Output()
-	line, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
-	if err != nil || line == "" {
-		return path
-	}
-	return line
+	line, _ := process.Version(ctx, path)
+	return cmp.Or(line, path)
 }
 
 // According to measurements, a cluster opens three files for each link, host and node. A quarter is

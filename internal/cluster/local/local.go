@@ -16,6 +16,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -90,12 +91,8 @@ func newCluster(m *Machine, spec cluster.Spec, out Outside) *Cluster {
 }
 
 func (c *Cluster) up(ctx context.Context) error {
-	c.logs = c.spec.Logs
-	if c.logs == "" {
-		c.logs = filepath.Join(c.dir, "logs")
-	}
 	var err error
-	if c.logs, err = filepath.Abs(c.logs); err != nil { // children run in other working directories
+	if c.logs, err = filepath.Abs(cmp.Or(c.spec.Logs, filepath.Join(c.dir, "logs"))); err != nil { // children run in other working directories
 		return fmt.Errorf("log directory: %w", err)
 	}
 	if err := os.MkdirAll(c.logs, 0o755); err != nil {
@@ -151,11 +148,10 @@ func (c *Cluster) upLinks(ctx context.Context) error {
 		}
 		s := c.serviceOf(far)
 		protocol := links.Protocol{Name: s.Name, Commands: s.Commands, Admit: s.Admit, Probe: s.Probe.With(c.login), KeepAlive: far.KeepAlive}
-		l, err := links.New(ctx, c.machine.toxi, name, p.host, title, addr, protocol)
+		l, err := links.New(ctx, c.machine.toxi, c.api, name, p.host, title, addr, protocol)
 		if err != nil {
 			return err
 		}
-		l.UseAPI(c.api)
 		mu.Lock()
 		defer mu.Unlock()
 		c.links[p] = l

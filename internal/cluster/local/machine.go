@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net"
 	"net/netip"
@@ -12,13 +11,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"syscall"
 
 	toxiproxy "github.com/Shopify/toxiproxy/v2"
 
-	"lockchaos/internal/client/host"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/clock"
 	"lockchaos/internal/cluster/local/links"
@@ -34,9 +31,6 @@ import (
 type Machine struct {
 	// Command is the command that runs the built-in host. It may be set before the first Up.
 	Command []string
-	// NewHost returns the harness's end of the connection to a host. The default is host.NewClient.
-	// It may be changed before the first Up.
-	NewHost func(name string, stdin io.WriteCloser, stdout io.Reader, events func(host.Event)) host.Host
 
 	work   *process.Workdir
 	spawn  *process.Spawner
@@ -79,10 +73,7 @@ func openIn(base string) (*Machine, error) {
 		return nil, err
 	}
 	m := &Machine{
-		Command: []string{self, "host"},
-		NewHost: func(name string, in io.WriteCloser, out io.Reader, events func(host.Event)) host.Host {
-			return host.NewClient(name, in, out, events)
-		},
+		Command:  []string{self, "host"},
 		clusters: map[*Cluster]bool{}, toxi: links.NewToxiproxy(), limits: defaultLimits,
 	}
 	var sweepErr error
@@ -180,12 +171,7 @@ func (m *Machine) Version(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	out, err := exec.CommandContext(ctx, path, "--version").Output()
-	if err != nil {
-		return "", fmt.Errorf("cannot ask %s for its version: %w", path, err)
-	}
-	line, _, _ := strings.Cut(string(out), "\n")
-	return strings.TrimSpace(line), nil
+	return process.Version(ctx, path)
 }
 
 var (

@@ -37,7 +37,7 @@ func (m *Machine) UpOnClock(ctx context.Context, spec cluster.Spec, clock *vcloc
 		return err
 	}
 	view := &Machine{
-		Command: m.Command, NewHost: m.NewHost, work: m.work, toxi: m.toxi, limits: m.limits, services: services,
+		Command: m.Command, work: m.work, toxi: m.toxi, limits: m.limits, services: services,
 		spawn:    m.spawn.With(start),
 		clusters: map[*Cluster]bool{}, serial: m.skipSerial(),
 	}

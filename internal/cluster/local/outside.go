@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -32,9 +33,7 @@ func (m *Machine) UpWith(ctx context.Context, spec cluster.Spec, out Outside) (*
 	if err := m.validate(spec); err != nil {
 		return nil, err
 	}
-	if spec.Password == "" {
-		spec.Password = rand.Text()
-	}
+	spec.Password = cmp.Or(spec.Password, rand.Text())
 	if !wire.PlainPassword.MatchString(spec.Password) {
 		return nil, fmt.Errorf("cluster %q: its password must be 16 to 64 letters and digits", spec.Name)
 	}

@@ -45,8 +45,7 @@ func (e *peerListener) serve(admit func(*links.Link, *net.TCPConn) bool) {
 		l, ok := e.links[from.Addr()]
 		if !ok { // without a link, no fault would affect the connection
 			slog.Warn("refused a connection: only other nodes of the group may connect to the announced address of a node", "node", e.node, "from", from)
-			_ = tcp.SetLinger(0)
-			_ = tcp.Close()
+			links.Abort(tcp)
 			continue
 		}
 		admit(l, tcp)

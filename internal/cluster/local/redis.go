@@ -89,12 +89,7 @@ func (c *Cluster) sentinelInit(name string) *host.SentinelInit {
 	if !failsOver(c.spec) || c.address != nil || c.group.Sharded() || c.group.Nodes[0].Kind != cluster.KindRedis {
 		return nil
 	}
-	s := &host.SentinelInit{Master: cluster.Service, Addresses: map[string]string{}}
-	for _, n := range c.group.Nodes {
-		if n.Announced.IsValid() {
-			s.Addresses[n.Announced.String()] = c.links[pair{name, n.Name}].Addr()
-		}
-	}
+	s := &host.SentinelInit{Master: cluster.Service, Addresses: c.linksByAnnounced(name)}
 	for _, sentinel := range c.spec.SentinelsOf(name) {
 		s.Sentinels = append(s.Sentinels, c.links[pair{name, sentinel}].Addr())
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"lockchaos/internal/cluster"
+	"lockchaos/internal/cluster/local/postgres"
 	"lockchaos/internal/cluster/local/process"
 	"lockchaos/internal/cluster/local/redisserver"
 	"lockchaos/internal/cluster/local/service"
@@ -44,12 +45,12 @@ func (c *Cluster) Waited() (cluster.Waits, error) {
 		switch s := n.Server.(type) {
 		case *redisserver.Node:
 			pids = s.PIDs()
+		case *postgres.Node:
+			list, err := c.families[n.Name].processes.list(s.Processes)
+			pids, all = list, errors.Join(all, err)
 		case service.Threaded:
 			d, err := c.families[n.Name].threads.read(func() ([]int, error) { return s.PIDs(), nil })
 			w.Nodes[n.Name], all = d, errors.Join(all, err)
-		case interface{ Processes() ([]int, error) }:
-			list, err := c.families[n.Name].processes.list(s.Processes)
-			pids, all = list, errors.Join(all, err)
 		}
 		for _, pid := range pids {
 			d, err := runDelay(fmt.Sprintf("/proc/%d/schedstat", pid))

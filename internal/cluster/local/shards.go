@@ -35,13 +35,7 @@ func (c *Cluster) clusterInit(name string) *host.ClusterInit {
 	if !c.group.Sharded() {
 		return nil
 	}
-	init := &host.ClusterInit{Addresses: map[string]string{}}
-	for _, n := range c.group.Nodes {
-		if n.Announced.IsValid() {
-			init.Addresses[n.Announced.String()] = c.links[pair{name, n.Name}].Addr()
-		}
-	}
-	return init
+	return &host.ClusterInit{Addresses: c.linksByAnnounced(name)}
 }
 
 // SlotKey returns the full name of a key that the master of the lock accepts.

@@ -177,7 +177,7 @@ func TestSilenceNeedsNoRoot(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer server.Close()
-	l, err := links.New(deadline(t), links.NewToxiproxy(), "w1.n1", "w1", "link w1→n1", server.Addr().String(), links.Protocol{})
+	l, err := links.New(deadline(t), links.NewToxiproxy(), links.NewAPI("unused"), "w1.n1", "w1", "link w1→n1", server.Addr().String(), links.Protocol{})
 	if err != nil {
 		t.Fatal(err)
 	}

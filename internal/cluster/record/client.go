@@ -1,6 +1,7 @@
 package record
 
 import (
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -173,10 +174,5 @@ func changesNothing(reply []byte) bool {
 	if reply[0] == '-' || reply[0] == '_' {
 		return true
 	}
-	for _, none := range []string{":0\r\n", ":-1\r\n", "$-1\r\n", "*-1\r\n", "#f\r\n"} {
-		if string(reply) == none {
-			return true
-		}
-	}
-	return false
+	return slices.Contains([]string{":0\r\n", ":-1\r\n", "$-1\r\n", "*-1\r\n", "#f\r\n"}, string(reply))
 }

@@ -11,46 +11,22 @@ import (
 )
 
 // nodeControls maps the names of controls in requests to the methods of cluster/local.
-var nodeControls = map[string]func(ctx context.Context, c *local.Cluster, node string, q controlArgs) (string, error){
-	doPause: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.PauseNode(ctx, n)
-	},
-	doResume: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.ResumeNode(ctx, n)
-	},
-	doCrash: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.CrashNode(ctx, n)
-	},
-	doStart: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.StartNode(ctx, n)
-	},
-	doJump: func(ctx context.Context, c *local.Cluster, n string, q controlArgs) (string, error) {
-		return c.JumpClock(ctx, n, q.By)
-	},
-	doRate: func(ctx context.Context, c *local.Cluster, n string, q controlArgs) (string, error) {
-		return c.SetClockRate(ctx, n, q.Rate)
-	},
-	doSync: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.SyncNode(ctx, n)
-	},
-	doCut: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.CutPower(ctx, n)
-	},
-	doEmpty: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.EmptyNode(ctx, n)
-	},
-	doEvict: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.EvictKeys(ctx, n)
-	},
-	doFree: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.FreeMemory(ctx, n)
-	},
-	doSlow: func(ctx context.Context, c *local.Cluster, n string, q controlArgs) (string, error) {
-		return c.SlowNode(ctx, n, q.By)
-	},
-	doRestoreSpeed: func(ctx context.Context, c *local.Cluster, n string, _ controlArgs) (string, error) {
-		return c.RestoreSpeed(ctx, n)
-	},
+func nodeControls(c *local.Cluster, q controlArgs) map[string]func(context.Context, string) (string, error) {
+	return map[string]func(context.Context, string) (string, error){
+		doPause:        c.PauseNode,
+		doResume:       c.ResumeNode,
+		doCrash:        c.CrashNode,
+		doStart:        c.StartNode,
+		doJump:         func(ctx context.Context, n string) (string, error) { return c.JumpClock(ctx, n, q.By) },
+		doRate:         func(ctx context.Context, n string) (string, error) { return c.SetClockRate(ctx, n, q.Rate) },
+		doSync:         c.SyncNode,
+		doCut:          c.CutPower,
+		doEmpty:        c.EmptyNode,
+		doEvict:        c.EvictKeys,
+		doFree:         c.FreeMemory,
+		doSlow:         func(ctx context.Context, n string) (string, error) { return c.SlowNode(ctx, n, q.By) },
+		doRestoreSpeed: c.RestoreSpeed,
+	}
 }
 
 func (a *Agent) controlNode(ctx context.Context, s *session, r *http.Request) (answer, error) {
@@ -58,15 +34,15 @@ func (a *Agent) controlNode(ctx context.Context, s *session, r *http.Request) (a
 	if err := body(r, &q); err != nil {
 		return answer{}, err
 	}
-	do, ok := nodeControls[r.PathValue("do")]
+	c := a.running(s)
+	do, ok := nodeControls(c, q)[r.PathValue("do")]
 	if !ok {
 		return answer{}, fmt.Errorf("unknown control %q", r.PathValue("do"))
 	}
-	c := a.running(s)
 	if c == nil {
 		return answer{}, errNoNode
 	}
-	proof, err := do(ctx, c, s.job.Self, q)
+	proof, err := do(ctx, s.job.Self)
 	return answer{Proof: proof}, err
 }
 

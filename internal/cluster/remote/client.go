@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/sys/secret"
 )
 
@@ -171,9 +172,7 @@ func hold(ctx context.Context, m Member, t secret.Token, run string) (*client, e
 			return nil, c.wrap(err)
 		}
 		held = err
-		select {
-		case <-time.After(holdRetry):
-		case <-ctx.Done():
+		if concurrent.Sleep(ctx, holdRetry) != nil {
 			return nil, c.wrap(err)
 		}
 	}

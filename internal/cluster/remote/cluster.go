@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/netip"
@@ -171,16 +172,10 @@ func (c *Cluster) close() error {
 	err = errors.Join(err, c.loan.deleteKeys()) // all hosts have ended, so nobody writes to the plain servers any more
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
 	defer cancel()
-	var nodes []cluster.NodeSpec
-	for _, n := range c.spec.Nodes {
-		if c.agents[n.Name] != nil {
-			nodes = append(nodes, n)
-		}
-	}
-	return errors.Join(err, concurrent.Each(nodes, func(n cluster.NodeSpec) error {
-		a := c.agents[n.Name]
+	return errors.Join(err, concurrent.Each(slices.Sorted(maps.Keys(c.agents)), func(node string) error {
+		a := c.agents[node]
 		if c.spec.Logs != "" {
-			_ = a.saveLog(ctx, filepath.Join(c.spec.Logs, n.Name+".log")) // a node that never started has no log
+			_ = a.saveLog(ctx, filepath.Join(c.spec.Logs, node+".log")) // a node that never started has no log
 		}
 		return a.close(ctx)
 	}))

@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -125,10 +126,7 @@ func (m *Members) check() (at, message string) {
 
 // address returns the address of a member.
 func (m Member) address() string {
-	if m.isPlain() {
-		return m.Server
-	}
-	return m.Agent
+	return cmp.Or(m.Server, m.Agent)
 }
 
 // isPlain reports whether the member is a plain server, which has no agent.

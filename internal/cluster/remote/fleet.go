@@ -232,7 +232,7 @@ func checkMachines(placed map[string]Member, spec cluster.Spec) error {
 // place finds a member for each node of a spec.
 func (f *Fleet) place(spec cluster.Spec, free func(Member) bool) (map[string]Member, error) {
 	placed, used := map[string]Member{}, map[string]bool{}
-	var open []cluster.NodeSpec
+	open := spec.Nodes
 	var try func(i int) bool // try backtracks, because a member may have several roles
 	try = func(i int) bool {
 		if i == len(open) {
@@ -252,7 +252,6 @@ func (f *Fleet) place(spec cluster.Spec, free func(Member) bool) (map[string]Mem
 		}
 		return false
 	}
-	open = spec.Nodes
 	if try(0) {
 		return placed, nil
 	}

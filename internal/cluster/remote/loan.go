@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"lockchaos/internal/cluster/local/outside"
@@ -60,9 +62,5 @@ func (l *loan) outside() map[string]outside.Server {
 
 // deleteKeys deletes the keys that the run has left. It may be called twice.
 func (l *loan) deleteKeys() error {
-	var servers []*plainServer
-	for _, s := range l.nodes {
-		servers = append(servers, s)
-	}
-	return l.plains.sweep(l.prefix, servers)
+	return l.plains.sweep(l.prefix, slices.Collect(maps.Values(l.nodes)))
 }

@@ -18,6 +18,7 @@ import (
 	"lockchaos/internal/cluster/local/clock"
 	"lockchaos/internal/cluster/local/outside"
 	"lockchaos/internal/protocol/rediscmd"
+	"lockchaos/internal/sys/concurrent"
 )
 
 // everyPrefix is the start of all key prefixes, also those of other processes.
@@ -176,17 +177,12 @@ func (p *plainServers) Close() error {
 func (p *plainServers) sweep(prefix string, servers []*plainServer) error {
 	ctx, cancel := context.WithTimeout(context.Background(), sweepLimit)
 	defer cancel()
-	var wg sync.WaitGroup
-	errs := make([]error, len(servers))
-	for i, s := range servers {
-		wg.Go(func() {
-			if err := s.sweep(ctx, keysOf(prefix)); err != nil {
-				errs[i] = fmt.Errorf("%s: keys %s may be left: %w", s, keysOf(prefix), err)
-			}
-		})
-	}
-	wg.Wait()
-	return errors.Join(errs...)
+	return concurrent.Each(servers, func(s *plainServer) error {
+		if err := s.sweep(ctx, keysOf(prefix)); err != nil {
+			return fmt.Errorf("%s: keys %s may be left: %w", s, keysOf(prefix), err)
+		}
+		return nil
+	})
 }
 
 // sweep repeats until it finds no key, because the server may still execute a request after its

@@ -79,12 +79,7 @@ func (h Health) String() string {
 	if h.Held != "" {
 		state = "in use by " + h.Held
 	}
-	var has []string
-	for _, s := range []string{h.Redis, h.Postgres, "clocks set by " + h.Clocks} {
-		if s != "" {
-			has = append(has, s)
-		}
-	}
+	has := slices.DeleteFunc([]string{h.Redis, h.Postgres, "clocks set by " + h.Clocks}, func(s string) bool { return s == "" })
 	return state + "; " + strings.Join(has, "; ")
 }
 

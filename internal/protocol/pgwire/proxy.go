@@ -11,10 +11,11 @@ import (
 	"io"
 	"net"
 	"sync"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"lockchaos/internal/sys/incoming"
 )
 
 // Config has the addresses of a Proxy, and the function that creates its sessions.
@@ -108,12 +109,7 @@ func (p *Proxy) Close() error {
 }
 
 func (p *Proxy) accept() {
-	for p.ctx.Err() == nil {
-		client, err := p.listener.Accept()
-		if err != nil {
-			time.Sleep(10 * time.Millisecond) // too many open files, or the proxy is closed
-			continue
-		}
+	for client := range incoming.All(p.listener, nil) {
 		p.running.Go(func() {
 			defer p.closeConn(client)
 			if p.register(client) {

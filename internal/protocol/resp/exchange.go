@@ -1,6 +1,9 @@
 package resp
 
-import "io"
+import (
+	"io"
+	"strings"
+)
 
 // Error is an error reply of a server, without its minus sign.
 type Error string
@@ -30,4 +33,15 @@ func Exchange(server io.ReadWriter, command ...string) (reply []byte, err error)
 			return nil, err
 		}
 	}
+}
+
+// Info returns the fields of a reply to INFO.
+func Info(text string) map[string]string {
+	info := map[string]string{}
+	for line := range strings.Lines(text) {
+		if k, v, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {
+			info[k] = v
+		}
+	}
+	return info
 }

@@ -27,21 +27,6 @@ var escapes = func() *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }()
 
-// Code returns code for a cell of a table.
-func Code(s string) string {
-	if s == "" {
-		return ""
-	}
-	s, fence := clean.Line(redact.Text(s), math.MaxInt), "`"
-	for strings.Contains(s, fence) {
-		fence += "`"
-	}
-	if len(fence) > 1 {
-		s = " " + s + " "
-	}
-	return fence + strings.ReplaceAll(s, "|", `\|`) + fence
-}
-
 // Head begins a table. Its titles are plain texts.
 func Head(titles ...string) string {
 	return TextRow(titles...) + strings.Repeat("| --- ", len(titles)) + "|\n"

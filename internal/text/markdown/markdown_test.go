@@ -8,7 +8,6 @@ func TestTextStaysText(t *testing.T) {
 	for _, c := range []struct{ got, want string }{
 		{Head(text, ""), "| " + escaped + " |  |\n| --- | --- |\n"},
 		{TextRow(text, "1"), "| " + escaped + " | 1 |\n"},
-		{Row(Code("a || `b`\nc"), Code("")), "| `` a \\|\\| `b` c `` |  |\n"},
 	} {
 		if c.got != c.want {
 			t.Errorf("%q, expected %q", c.got, c.want)

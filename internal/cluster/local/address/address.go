@@ -73,8 +73,7 @@ func (a *Address) admit(host string, c *net.TCPConn) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.target == "" {
-		_ = c.SetLinger(0)
-		_ = c.Close()
+		links.Abort(c)
 		return
 	}
 	if len(a.clients) == cap(a.clients) { // some clients open a connection for each command

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -116,7 +117,7 @@ func (o *Observer) apply(from *clientv3.Client, e *clientv3.Event) {
 		}
 		return
 	}
-	if len(key) <= len(o.Key) || key[:len(o.Key)+1] != o.Key+"/" {
+	if !strings.HasPrefix(key, o.Key+"/") {
 		return
 	}
 	if e.Type == mvccpb.PUT {

@@ -53,19 +53,18 @@ func New(g *service.Group, node string) (service.Server, error) {
 func (s *server) socket(name *process.Port) string { return filepath.Join(s.sockets, name.Addr()) }
 
 func (s *server) command(all []*process.Member, m *process.Member, dir string, port int) *exec.Cmd {
-	cmd := Command(all, m, dir, port)
+	var peers []string
+	for _, p := range all {
+		peers = append(peers, p.Name+"=unix://"+p.Peer.Addr())
+	}
+	cmd := exec.Command("etcd", "--name", m.Name, "--data-dir", dir, "--logger", "zap", "--log-level", "warn",
+		"--listen-client-urls", "unix://"+m.Election.Addr(), "--advertise-client-urls", fmt.Sprintf("http://127.0.0.1:%d", port),
+		"--listen-peer-urls", s.peerURL(), "--initial-advertise-peer-urls", s.peerURL(), "--initial-cluster", strings.Join(peers, ","),
+		"--heartbeat-interval", "20", "--election-timeout", "200") // in milliseconds; all members are on this machine
 	cmd.Dir = s.sockets
 	cmd.Err = errors.Join(cmd.Err, os.RemoveAll(s.socket(m.Election))) // a killed member leaves its socket
-	for i, flag := range cmd.Args {
-		switch flag {
-		case "--listen-client-urls":
-			cmd.Args[i+1] = "unix://" + m.Election.Addr()
-		case "--listen-peer-urls", "--initial-advertise-peer-urls", "--initial-cluster":
-			cmd.Args[i+1] = strings.ReplaceAll(cmd.Args[i+1], "http://", "unix://")
-		}
-	}
-	cmd.Args = append(cmd.Args, "--strict-reconfig-check=false")   // it refuses a new member for 5 s after each start
-	if election := s.spec.DownAfter.Milliseconds(); election > 0 { // the last value of a flag counts
+	cmd.Args = append(cmd.Args, "--strict-reconfig-check=false")       // it refuses a new member for 5 s after each start
+	if election := s.spec.DownAfter.Milliseconds(); election > 0 {     // the last value of a flag counts
 		cmd.Args = append(cmd.Args, "--heartbeat-interval", fmt.Sprint(election/10), "--election-timeout", fmt.Sprint(election))
 	}
 	if s.emptied {

@@ -28,10 +28,6 @@ type API struct {
 // NewAPI returns an API that does not listen yet.
 func NewAPI(password string) *API { return &API{password: password} }
 
-// UseAPI makes a link share an API, which the caller closes. Call it before the first toxic or delay.
-// Without it, the link has an API of its own.
-func (l *Link) UseAPI(a *API) { l.api = a }
-
 // open makes a proxy known to the API, and returns the client's handle of it.
 func (a *API) open(p *toxiproxy.Proxy) (*toxiclient.Proxy, error) {
 	a.mu.Lock()

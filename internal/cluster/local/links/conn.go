@@ -75,8 +75,8 @@ func (c *conn) closeClient() {
 // reset breaks both sides with a TCP reset. Held bytes are lost.
 func (c *conn) reset() {
 	c.dead.Store(true)
-	abort(c.client)
-	abort(c.server)
+	Abort(c.client)
+	Abort(c.server)
 	c.breaking.Do(func() { close(c.broken) })
 }
 

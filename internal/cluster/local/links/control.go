@@ -63,12 +63,6 @@ func (l *Link) closeBroken() {
 	}
 }
 
-func (l *Link) setRules(rules []rule) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	_ = l.swap(rules) // a closed link opens no listener
-}
-
 // swap replaces the rules. mu must be held.
 func (l *Link) swap(rules []rule) error {
 	rs := newRuleSet(rules)

@@ -12,7 +12,7 @@ import (
 func (l *Link) Dial() (net.Conn, error) {
 	near, far := net.Pipe()
 	closed := new(atomic.Bool)
-	if !l.admit(linkEnd{far, closed}, l.upstream) {
+	if !l.AdmitTo(linkEnd{far, closed}, l.upstream) {
 		return nil, net.ErrClosed
 	}
 	return clientEnd{near, closed}, nil
@@ -46,8 +46,8 @@ func (noSocket) Control(func(uintptr)) error    { return nil }
 func (noSocket) Read(func(uintptr) bool) error  { return nil }
 func (noSocket) Write(func(uintptr) bool) error { return nil }
 
-// abort closes a connection. A socket sends a reset.
-func abort(c net.Conn) {
+// Abort closes a connection. A socket sends a reset.
+func Abort(c net.Conn) {
 	if socket, ok := c.(*net.TCPConn); ok {
 		_ = socket.SetLinger(0) // the connection may be closed already
 	}

@@ -2,10 +2,11 @@ package links
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -49,7 +50,7 @@ type Link struct {
 	// hasToxics is set if Toxiproxy has a toxic besides the gate, or is about to get one.
 	hasToxics atomic.Bool
 
-	api, ownAPI *API
+	api *API
 
 	control   chan struct{}              // semaphore for control calls of Toxiproxy; it guards the next two fields
 	handle    *toxiclient.Proxy          // nil before the first toxic
@@ -99,19 +100,17 @@ type Observer interface {
 // Observe makes o record all later connections.
 func (l *Link) Observe(o Observer) { l.observer.Store(&o) }
 
-// New opens a link on a port of its own.
-func New(ctx context.Context, t *toxiproxy.ApiServer, name, from, title, upstream string, protocol Protocol) (*Link, error) {
+// New opens a link on a port of its own. The caller closes api.
+func New(ctx context.Context, t *toxiproxy.ApiServer, api *API, name, from, title, upstream string, protocol Protocol) (*Link, error) {
 	ln, err := Listen("127.0.0.1:0")
 	if err != nil {
 		return nil, fmt.Errorf("%s: cannot listen on a free port of 127.0.0.1: %w", title, err)
 	}
 	l := &Link{
-		name: name, from: from, title: title, upstream: upstream, toxi: t, listener: ln, addr: ln.Addr().(*net.TCPAddr), protocol: protocol,
+		name: name, from: from, title: title, upstream: upstream, toxi: t, api: api, listener: ln, addr: ln.Addr().(*net.TCPAddr), protocol: protocol,
 		control: make(chan struct{}, 1), conns: map[*conn]bool{}, delays: map[string]delay{},
 	}
 	l.ctx, l.cancel = context.WithCancel(context.Background())
-	l.ownAPI = NewAPI(rand.Text())
-	l.api = l.ownAPI
 	l.rules.Store(newRuleSet(nil))
 	gateLinks.Store(l.key(), l)
 	if err := l.addProxy(ctx); err != nil {
@@ -154,9 +153,7 @@ func (l *Link) accept(listener net.Listener) {
 func (l *Link) Admit(client *net.TCPConn) bool { return l.AdmitTo(client, l.upstream) }
 
 // AdmitTo is like Admit, for any port of the node. Rules for commands apply only to its main port.
-func (l *Link) AdmitTo(client *net.TCPConn, addr string) bool { return l.admit(client, addr) }
-
-func (l *Link) admit(client net.Conn, addr string) bool {
+func (l *Link) AdmitTo(client net.Conn, addr string) bool {
 	l.mu.Lock() // so that Close waits for this connection
 	defer l.mu.Unlock()
 	if l.closed {
@@ -200,7 +197,7 @@ func (l *Link) turnAway(client net.Conn) {
 		setDeaf(client, true)
 		l.awaitSound()
 	}
-	abort(client)
+	Abort(client)
 }
 
 // dial connects to the node. If the node is being started, it waits for that first.
@@ -297,11 +294,7 @@ func (l *Link) Connections() (open, abandoned int) {
 func (l *Link) open() []*conn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	list := make([]*conn, 0, len(l.conns))
-	for c := range l.conns {
-		list = append(list, c)
-	}
-	return list
+	return slices.Collect(maps.Keys(l.conns))
 }
 
 // Close ends the link and all its connections. It may be called twice.
@@ -318,9 +311,10 @@ func (l *Link) Close(ctx context.Context) error {
 	for _, c := range l.open() {
 		c.reset()
 	}
-	l.setRules(nil) // wakes the gates that hold bytes
+	l.mu.Lock()
+	_ = l.swap(nil) // wakes the gates that hold bytes; a closed link opens no listener
+	l.mu.Unlock()
 	err := l.removeProxy(ctx)
-	l.ownAPI.Close()
 	l.wg.Wait()
 	gateLinks.Delete(l.key())
 	return err

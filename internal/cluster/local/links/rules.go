@@ -2,6 +2,7 @@ package links
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -100,12 +101,7 @@ func newRuleSet(rules []rule) *ruleSet {
 
 // find returns the index of a rule, or -1.
 func (rs *ruleSet) find(id string) int {
-	for i, r := range rs.rules {
-		if r.id == id {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(rs.rules, func(r rule) bool { return r.id == id })
 }
 
 type verdict uint8

@@ -31,7 +31,9 @@ func echoLink(t *testing.T) *Link {
 			go func() { io.Copy(c, c); c.Close() }()
 		}
 	}()
-	l, err := New(t.Context(), NewToxiproxy(), "c1.w1.n1", "w1", "link", ln.Addr().String(), Protocol{})
+	api := NewAPI("secret")
+	t.Cleanup(api.Close)
+	l, err := New(t.Context(), NewToxiproxy(), api, "c1.w1.n1", "w1", "link", ln.Addr().String(), Protocol{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -135,14 +137,12 @@ func TestToxicsOverlap(t *testing.T) {
 }
 
 func TestAPINeedsThePassword(t *testing.T) {
-	l, api := echoLink(t), NewAPI("secret")
-	defer api.Close()
-	l.UseAPI(api)
+	l := echoLink(t)
 	if err := l.Delay(t.Context(), "f1", 7*time.Millisecond, 0); err != nil {
 		t.Fatal(err)
 	}
 	for user, want := range map[string]string{"": "needs the password", "a:wrong@": "needs the password", "a:secret@": `"latency":7`} {
-		reply, err := http.Get("http://" + user + api.http.Addr + "/proxies")
+		reply, err := http.Get("http://" + user + l.api.http.Addr + "/proxies")
 		if err != nil {
 			t.Fatal(err)
 		}

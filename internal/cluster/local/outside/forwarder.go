@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"lockchaos/internal/cluster/local/links"
 	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/sys/halfclose"
 	"lockchaos/internal/sys/incoming"
@@ -64,7 +65,7 @@ func (f *Forwarder) forward(near net.Conn) {
 	c := &client{Conn: near, in: bufio.NewReader(near), giveUp: cancel}
 	far, err := f.connect(ctx, c)
 	if err != nil {
-		abort(near)
+		links.Abort(near)
 		return
 	}
 	splice(ctx, near, far, c.unread())
@@ -87,7 +88,7 @@ func (f *Forwarder) connect(ctx context.Context, c *client) (far net.Conn, err e
 	if !f.Server.NoPassword {
 		return far, nil
 	}
-	defer context.AfterFunc(ctx, func() { abort(c.Conn); abort(server) })()
+	defer context.AfterFunc(ctx, func() { links.Abort(c.Conn); links.Abort(server) })()
 	if err := f.admit(c, server, far); err != nil {
 		_ = far.Close()
 		return nil, err
@@ -101,7 +102,7 @@ func Splice(ctx context.Context, a, b net.Conn) { splice(ctx, a, b, nil) }
 
 // splice first sends b the bytes that were already read from a.
 func splice(ctx context.Context, a, b net.Conn, fromA []byte) {
-	stop := context.AfterFunc(ctx, func() { abort(a); abort(b) })
+	stop := context.AfterFunc(ctx, func() { links.Abort(a); links.Abort(b) })
 	defer stop()
 	var wg sync.WaitGroup
 	carry := func(to, from net.Conn, first []byte) {
@@ -110,8 +111,8 @@ func splice(ctx context.Context, a, b net.Conn, fromA []byte) {
 			_, err = io.Copy(to, from)
 		}
 		if err != nil {
-			abort(a)
-			abort(b)
+			links.Abort(a)
+			links.Abort(b)
 			return
 		}
 		_ = halfclose.Write(to)
@@ -120,14 +121,6 @@ func splice(ctx context.Context, a, b net.Conn, fromA []byte) {
 	wg.Go(func() { carry(b, a, fromA) })
 	wg.Wait()
 	_, _ = a.Close(), b.Close()
-}
-
-// abort closes a connection, with a reset if it is a TCP connection.
-func abort(c net.Conn) {
-	if tcp, ok := c.(*net.TCPConn); ok {
-		_ = tcp.SetLinger(0)
-	}
-	_ = c.Close()
 }
 
 // Close ends all connections.

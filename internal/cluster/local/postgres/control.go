@@ -10,7 +10,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"lockchaos/internal/cluster/local/process"
-	"lockchaos/internal/cluster/local/wire"
 )
 
 // A postmaster has one child for each connection, and some for background work. Each child has its
@@ -88,14 +87,7 @@ func (n *Node) crash(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	c, err := wire.DialFrom(ctx, "", n.Port.Addr())
-	if err == nil {
-		_ = c.Close()
-	}
-	if !errors.Is(err, syscall.ECONNREFUSED) {
-		return "", fmt.Errorf("node %s was killed, but %s still accepts connections: %v", n.name, n.Port.Addr(), err)
-	}
-	return fmt.Sprintf("%s, %d children killed too, connect refused", proof, children), nil
+	return n.ProveRefusal(ctx, fmt.Sprintf("%s, %d children killed too", proof, children))
 }
 
 // killAll stops the postmaster, kills its children and then the postmaster itself, and waits until
@@ -131,30 +123,13 @@ func (n *Node) killAll(ctx context.Context) (proof string, killed int, err error
 	return proof, len(children), nil
 }
 
-// restart starts a server that has ended, on its old port and with its data.
-func (n *Node) restart(ctx context.Context) (string, error) {
-	if n.Proc.Exit() == "" {
-		return "", fmt.Errorf("node %s is already running (pid %d): crash it first", n.name, n.Proc.Pid)
-	}
-	old := n.Proc.Pid
-	if err := n.start(ctx); err != nil {
-		return "", err
-	}
-	return fmt.Sprintf("postmaster pid %d → %d, ready on its old data", old, n.Proc.Pid), nil
-}
-
-func (n *Node) Close() error {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	var err error
+func (n *Node) Close() (err error) {
+	n.Mu.Lock()
 	if n.Proc != nil {
 		err = n.end()
 	}
-	if n.Port != nil {
-		n.Port.Free()
-		n.Port = nil
-	}
-	return err
+	n.Mu.Unlock()
+	return errors.Join(err, n.Server.Close())
 }
 
 // end kills the server in any state, and waits for up to 5 seconds. It usually takes milliseconds.
@@ -170,19 +145,13 @@ func (n *Node) end() error {
 	return errors.Join(err, n.Proc.End(), releaseShared(n.Dir))
 }
 
-func (n *Node) Addr() (string, error) {
-	return n.control(func() (string, error) { return n.Port.Addr(), nil })
-}
-
-func (n *Node) LogFile() string { return n.Log }
-
 // Processes returns the pids of the server and its children. There is one child for each
 // connection.
 func (n *Node) Processes() ([]int, error) {
-	if !n.mu.TryLock() { // the server is being stopped or started
+	if !n.Mu.TryLock() { // the server is being stopped or started
 		return nil, nil
 	}
-	defer n.mu.Unlock()
+	defer n.Mu.Unlock()
 	if n.Port == nil || n.Proc == nil {
 		return nil, nil
 	}
@@ -191,24 +160,24 @@ func (n *Node) Processes() ([]int, error) {
 
 // Pause stops the postmaster and its children.
 func (n *Node) Pause(ctx context.Context) (string, error) {
-	return n.control(func() (string, error) { return n.pause(ctx) })
+	return n.Control(func() (string, error) { return n.pause(ctx) })
 }
 
 // Resume resumes the postmaster and its children.
 func (n *Node) Resume(ctx context.Context) (string, error) {
-	return n.control(func() (string, error) { return n.resume(ctx) })
+	return n.Control(func() (string, error) { return n.resume(ctx) })
 }
 
 // Crash kills the postmaster and its children at the same time.
 func (n *Node) Crash(ctx context.Context) (string, error) {
-	return n.control(func() (string, error) { return n.crash(ctx) })
+	return n.Control(func() (string, error) { return n.crash(ctx) })
 }
 
 // Restart starts a server that has ended, on its old port and with its data.
 func (n *Node) Restart(ctx context.Context) (string, error) {
-	proof, err := n.control(func() (string, error) { return n.restart(ctx) })
+	proof, err := n.Server.Restart(ctx)
 	if err != nil {
 		return "", err
 	}
-	return proof, n.wall.Restore(ctx, n)
+	return "postmaster " + proof + " on its old data", n.wall.Restore(ctx, n)
 }

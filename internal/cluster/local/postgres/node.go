@@ -7,10 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/jackc/pgx/v5"
 
@@ -24,18 +25,12 @@ import (
 
 // Node is one PostgreSQL server. Its port, its data directory and its log outlive the process.
 type Node struct {
-	name     string
-	Dir      string
-	Log      string
-	login    wire.Login
-	template *Template
-	spawn    *process.Spawner
-	standby  bool
-	wall     wallclock.Clock
-
-	mu   sync.Mutex // allows only one control call at a time
-	Port *process.Port
-	Proc *process.Process // the postmaster; nil before the first start
+	process.Server // its Proc is the postmaster
+	Dir            string
+	login          wire.Login
+	template       *Template
+	standby        bool
+	wall           wallclock.Clock
 }
 
 // Service is one PostgreSQL server. Each node begins with a copy of the template.
@@ -51,8 +46,10 @@ func Service(from *Template) service.Service {
 			return filepath.Join(dir, "postgres")
 		},
 		New: func(g *service.Group, node string) (service.Server, error) {
-			standby := g.Find(node).Role == cluster.RoleReplica
-			return &Node{name: node, Dir: g.DirOf(node), Log: g.LogOf(node), login: g.Login, template: from, spawn: g.Spawn, standby: standby}, nil
+			n := &Node{Dir: g.DirOf(node), login: g.Login, template: from, standby: g.Find(node).Role == cluster.RoleReplica}
+			n.Server = g.Process(node, n.command, nil)
+			n.Ready, n.Busy = n.ready, busy
+			return n, nil
 		},
 		Join: join, PerNode: true,
 		Probe:   func(ctx context.Context, _ wire.Login, from, addr string) error { return AskForTLS(ctx, from, addr) },
@@ -60,22 +57,10 @@ func Service(from *Template) service.Service {
 	}
 }
 
-// control calls f. Only one control call of a node runs at a time.
-func (n *Node) control(f func() (string, error)) (string, error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.Port == nil {
-		return "", fmt.Errorf("node %s: the cluster is closed", n.name)
-	}
-	return f()
-}
-
 // Open starts the node for the first time, on a free port. The first node of a machine needs
 // initdb, which takes a second. Each later node starts in about 150 ms, mostly for the copy of the
 // template (BenchmarkPostgres).
 func (n *Node) Open(ctx context.Context) error {
-	n.mu.Lock()
-	defer n.mu.Unlock()
 	t, err := n.template.Get(ctx)
 	if err == nil {
 		err = LetUserEnter(t.User, filepath.Dir(n.Dir))
@@ -88,22 +73,12 @@ func (n *Node) Open(ctx context.Context) error {
 		err = errors.Join(os.WriteFile(signal, nil, 0o600), chown(signal, t.User))
 	}
 	if err != nil {
-		return fmt.Errorf("node %s: %w", n.name, err)
+		return fmt.Errorf("node %s: %w", n.Name, err)
 	}
-	for range process.PortAttempts {
-		if n.Port, err = process.ReservePort(0); err != nil {
-			return fmt.Errorf("node %s: %w", n.name, err)
-		}
-		if err = n.start(ctx); err == nil || !errors.Is(err, process.ErrPortTaken) {
-			break
-		}
-		n.Port.Free()
-		n.Port = nil
+	if err := n.Server.Open(ctx); err != nil || n.standby {
+		return err
 	}
-	if err == nil && !n.standby {
-		err = n.changePassword(ctx)
-	}
-	return err
+	return n.changePassword(ctx)
 }
 
 // changePassword replaces the password of the template, which all copies share.
@@ -114,64 +89,30 @@ func (n *Node) changePassword(ctx context.Context) error {
 		err = errors.Join(err, conn.Close(ctx))
 	}
 	if err != nil {
-		return fmt.Errorf("node %s: cannot set its password: %w", n.name, err)
+		return fmt.Errorf("node %s: cannot set its password: %w", n.Name, err)
 	}
 	return nil
 }
 
-// errBusy means that the previous server still uses the data directory.
-var errBusy = errors.New("the data directory is in use")
+// busy matches the log of a server whose predecessor still uses the data directory.
+var busy = regexp.MustCompile(`pre-existing shared memory block|lock file "postmaster\.pid"`)
 
-// start starts the server on the node's port and waits until it is ready. mu must be held.
-func (n *Node) start(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, process.ReadyTimeout)
-	defer cancel()
-	return process.Poll(ctx, func() (bool, error) {
-		err := n.startOnce(ctx)
-		if errors.Is(err, errBusy) && ctx.Err() == nil {
-			return false, nil
-		}
-		return err == nil, err
-	})
+func (n *Node) command(port int) *exec.Cmd {
+	return n.template.Command("postgres", append([]string{"-D", n.Dir, "-c", "listen_addresses=127.0.0.1", "-c", "port=" + strconv.Itoa(port)}, pgSettings...)...)
 }
 
-func (n *Node) startOnce(ctx context.Context) error {
-	out, from, err := process.OpenLog(n.Log)
-	if err != nil {
-		return fmt.Errorf("node %s: cannot open its log: %w", n.name, err)
-	}
-	defer out.Close() // the child has its own file descriptor
-	args := append([]string{"-D", n.Dir, "-c", "listen_addresses=127.0.0.1", "-c", "port=" + strconv.Itoa(n.Port.Number)}, pgSettings...)
-	cmd := n.template.Command("postgres", args...)
-	cmd.Stdout, cmd.Stderr = out, out
-	p, err := n.spawn.Spawn("postgres "+n.name, cmd)
-	if err != nil {
-		return err
-	}
-	n.Proc = p
-	if err := n.awaitReady(ctx); err != nil {
-		err = errors.Join(err, n.end())
-		log := process.LogSince(n.Log, from)
-		switch {
-		case strings.Contains(log, "Address already in use"):
-			err = fmt.Errorf("%w: %s", process.ErrPortTaken, n.Port.Addr())
-		case strings.Contains(log, "pre-existing shared memory block") || strings.Contains(log, `lock file "postmaster.pid"`):
-			err = fmt.Errorf("%w: %s", errBusy, n.Dir)
+// ready waits until postmaster.pid says that this process is ready. Otherwise it ends the children, too.
+func (n *Node) ready(ctx context.Context, _ *process.Server) error {
+	err := n.Await(ctx, func(context.Context, string, string) error {
+		if f := ReadPostmaster(n.Dir); f.pid != n.Proc.Pid || !f.ready {
+			return errors.New(postmasterFile + " does not say so")
 		}
-		return fmt.Errorf("node %s: PostgreSQL is not ready: %w; the last lines of %s:\n%s", n.name, err, n.Log, process.LastLines(log))
+		return nil
+	})
+	if err != nil {
+		return errors.Join(err, n.end())
 	}
 	return nil
-}
-
-// awaitReady waits until postmaster.pid says that this process is ready.
-func (n *Node) awaitReady(ctx context.Context) error {
-	return process.Poll(ctx, func() (bool, error) {
-		if end := n.Proc.Exit(); end != "" {
-			return false, fmt.Errorf("%w (%s)", process.ErrEnded, end)
-		}
-		f := ReadPostmaster(n.Dir)
-		return f.pid == n.Proc.Pid && f.ready, nil
-	})
 }
 
 // postmaster is the content of a server's file postmaster.pid.

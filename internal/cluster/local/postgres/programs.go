@@ -14,7 +14,6 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
@@ -83,12 +82,7 @@ func Version(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	path := filepath.Join(bin, "postgres")
-	out, err := exec.CommandContext(ctx, path, "--version").Output()
-	if err != nil {
-		return "", fmt.Errorf("cannot ask %s for its version: %w", path, err)
-	}
-	return strings.TrimSpace(string(out)), nil
+	return process.Version(ctx, filepath.Join(bin, "postgres"))
 }
 
 // postgresUser is the user that runs the servers if we are root. PostgreSQL refuses to run as root.

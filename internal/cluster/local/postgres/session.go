@@ -50,7 +50,7 @@ func (n *Node) await(ctx context.Context, sql string) error {
 
 // configure adds a setting, and lets a running server read it.
 func (n *Node) configure(setting string) error {
-	_, err := n.control(func() (string, error) {
+	_, err := n.Control(func() (string, error) {
 		file, err := os.OpenFile(filepath.Join(n.Dir, "postgresql.auto.conf"), os.O_APPEND|os.O_WRONLY, 0)
 		if err != nil {
 			return "", err
@@ -66,8 +66,8 @@ func (n *Node) configure(setting string) error {
 }
 
 func (n *Node) hasEnded() bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
+	n.Mu.Lock()
+	defer n.Mu.Unlock()
 	return n.Proc.Exit() != ""
 }
 

@@ -75,7 +75,7 @@ func (m *manager) watch(ctx context.Context) {
 	heard := m.heard
 	m.mu.Unlock()
 	if heard != nil {
-		heard(m.standby.name, m.standby.name)
+		heard(m.standby.Name, m.standby.Name)
 	}
 	_ = process.PollEvery(ctx, probeInterval, func() (bool, error) { return m.reachesPrimary(ctx) && m.fence(ctx) == nil, nil })
 }
@@ -125,9 +125,9 @@ func (m *manager) Master(context.Context) (string, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.promoted {
-		return m.standby.name, nil
+		return m.standby.Name, nil
 	}
-	return m.primary.name, nil
+	return m.primary.Name, nil
 }
 
 // AwaitFailover implements cluster.Failovers.
@@ -136,7 +136,7 @@ func (m *manager) AwaitFailover(ctx context.Context, old string) (string, error)
 		master, err := m.Master(ctx)
 		return master != old, err
 	})
-	return m.standby.name + " was promoted", err
+	return m.standby.Name + " was promoted", err
 }
 
 // OnSwitch implements cluster.Switching.

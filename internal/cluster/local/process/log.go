@@ -1,7 +1,6 @@
 package process
 
 import (
-	"bytes"
 	"errors"
 	"io"
 	"os"
@@ -83,9 +82,6 @@ func LogSince(path string, from int64) string {
 // LastLines returns the last ten lines of a log.
 func LastLines(log string) string {
 	const most = 10
-	lines := bytes.Split(bytes.TrimSpace([]byte(log)), []byte("\n"))
-	if len(lines) > most {
-		lines = lines[len(lines)-most:]
-	}
-	return string(bytes.Join(lines, []byte("\n")))
+	lines := strings.Split(strings.TrimSpace(log), "\n")
+	return strings.Join(lines[max(0, len(lines)-most):], "\n")
 }

@@ -7,6 +7,7 @@ import (
 	"net"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"syscall"
@@ -23,6 +24,9 @@ type Server struct {
 	Command func(port int) *exec.Cmd
 	// Ready waits until a new process can serve hosts, usually with Await. Mu is held.
 	Ready func(context.Context, *Server) error
+	// Busy matches the log of a start that has failed because the previous server is still ending. Such a start is
+	// repeated. Busy may be nil.
+	Busy *regexp.Regexp
 	// Reserve is ReservePort, except in tests.
 	Reserve func(number int) (*Port, error)
 
@@ -49,10 +53,23 @@ func (s *Server) Open(ctx context.Context) error {
 	return err
 }
 
+// errBusy means that the log of a start matches Server.Busy.
+var errBusy = errors.New("the previous server still uses its files")
+
 // start starts the server and waits until it answers.
 func (s *Server) start(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, ReadyTimeout)
 	defer cancel()
+	return Poll(ctx, func() (bool, error) {
+		err := s.startOnce(ctx)
+		if errors.Is(err, errBusy) && ctx.Err() == nil {
+			return false, nil
+		}
+		return err == nil, err
+	})
+}
+
+func (s *Server) startOnce(ctx context.Context) error {
 	out, from, err := OpenLog(s.Log)
 	if err != nil {
 		return fmt.Errorf("node %s: cannot open its log: %w", s.Name, err)
@@ -72,6 +89,8 @@ func (s *Server) start(ctx context.Context) error {
 	log := LogSince(s.Log, from)
 	if strings.Contains(strings.ToLower(log), "address already in use") {
 		err = fmt.Errorf("%w: %s", ErrPortTaken, s.Port.Addr())
+	} else if s.Busy != nil && s.Busy.MatchString(log) {
+		err = errBusy
 	}
 	return fmt.Errorf("node %s is not ready: %w; the last lines of %s:\n%s", s.Name, err, s.Log, LastLines(log))
 }
@@ -135,15 +154,20 @@ func (s *Server) Crash(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		c, err := (&net.Dialer{}).DialContext(ctx, "tcp4", s.Port.Addr())
-		if err == nil {
-			_ = c.Close()
-		}
-		if !errors.Is(err, syscall.ECONNREFUSED) {
-			return "", fmt.Errorf("node %s was killed, but %s still accepts connections: %v", s.Name, s.Port.Addr(), err)
-		}
-		return proof + ", connect refused", nil
+		return s.ProveRefusal(ctx, proof)
 	})
+}
+
+// ProveRefusal adds to the proof of a kill that the port refuses connections. Mu must be held.
+func (s *Server) ProveRefusal(ctx context.Context, killed string) (string, error) {
+	c, err := (&net.Dialer{}).DialContext(ctx, "tcp4", s.Port.Addr())
+	if err == nil {
+		_ = c.Close()
+	}
+	if !errors.Is(err, syscall.ECONNREFUSED) {
+		return "", fmt.Errorf("node %s was killed, but %s still accepts connections: %v", s.Name, s.Port.Addr(), err)
+	}
+	return killed + ", connect refused", nil
 }
 
 // Restart starts a server that has ended, on its old port.

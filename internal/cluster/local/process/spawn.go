@@ -3,11 +3,13 @@
 package process
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"runtime"
+	"strings"
 	"sync"
 	"syscall"
 
@@ -25,28 +27,16 @@ var ErrEnded = errors.New("the process has ended")
 // Go may end threads at any time. So all children are started from one goroutine that is locked to
 // its thread. Close ends that goroutine, and with it every child that still runs.
 type Spawner struct {
-	jobs   chan spawnJob
+	jobs   chan func()
 	once   *sync.Once
 	closed chan struct{}
 	note   func(p *Process) error // adds a child to the journal
 	start  func(*exec.Cmd) error
 }
 
-type spawnJob struct {
-	cmd   *exec.Cmd
-	what  string
-	start func(*exec.Cmd) error
-	reply chan spawned
-}
-
-type spawned struct {
-	proc *Process
-	err  error
-}
-
 // NewSpawner returns a Spawner. It calls note for each new child.
 func NewSpawner(note func(*Process) error) *Spawner {
-	s := &Spawner{jobs: make(chan spawnJob), once: new(sync.Once), closed: make(chan struct{}), note: note, start: (*exec.Cmd).Start}
+	s := &Spawner{jobs: make(chan func()), once: new(sync.Once), closed: make(chan struct{}), note: note, start: (*exec.Cmd).Start}
 	go s.run()
 	return s
 }
@@ -62,25 +52,24 @@ func (s *Spawner) run() {
 	runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
 	for {
 		select {
-		case j := <-s.jobs:
-			p, err := s.fork(j)
-			j.reply <- spawned{p, err}
+		case job := <-s.jobs:
+			job()
 		case <-s.closed:
 			return
 		}
 	}
 }
 
-func (s *Spawner) fork(j spawnJob) (*Process, error) {
+func (s *Spawner) fork(what string, cmd *exec.Cmd) (*Process, error) {
 	attr := subprocess.Attributes()
-	if given := j.cmd.SysProcAttr; given != nil {
+	if given := cmd.SysProcAttr; given != nil {
 		attr.Credential = given.Credential
 	}
-	j.cmd.SysProcAttr = attr
-	if err := j.start(j.cmd); err != nil {
-		return nil, fmt.Errorf("cannot start %s (%s): %w", j.what, j.cmd.Path, err)
+	cmd.SysProcAttr = attr
+	if err := s.start(cmd); err != nil {
+		return nil, fmt.Errorf("cannot start %s (%s): %w", what, cmd.Path, err)
 	}
-	p := &Process{What: j.what, Pid: j.cmd.Process.Pid, Cmd: j.cmd, Done: make(chan struct{})}
+	p := &Process{What: what, Pid: cmd.Process.Pid, Cmd: cmd, Done: make(chan struct{})}
 	// The process still exists, at least as a zombie, because the method reap runs later.
 	st, err := StatOf(p.Pid)
 	p.Start = st.Start
@@ -90,18 +79,22 @@ func (s *Spawner) fork(j spawnJob) (*Process, error) {
 	go p.reap()
 	if err != nil {
 		p.Kill()
-		return nil, fmt.Errorf("cannot write %s into the journal of child processes: %w", j.what, err)
+		return nil, fmt.Errorf("cannot write %s into the journal of child processes: %w", what, err)
 	}
 	return p, nil
 }
 
 // Spawn starts a child as the leader of its own process group.
-func (s *Spawner) Spawn(what string, cmd *exec.Cmd) (*Process, error) {
-	j := spawnJob{cmd: cmd, what: what, start: s.start, reply: make(chan spawned, 1)}
+func (s *Spawner) Spawn(what string, cmd *exec.Cmd) (p *Process, err error) {
+	done := make(chan struct{})
+	job := func() {
+		defer close(done)
+		p, err = s.fork(what, cmd)
+	}
 	select {
-	case s.jobs <- j:
-		r := <-j.reply
-		return r.proc, r.err
+	case s.jobs <- job:
+		<-done
+		return p, err
 	case <-s.closed:
 		return nil, fmt.Errorf("cannot start %s: the machine is closed", what)
 	}
@@ -169,3 +162,13 @@ func Environment(mark string) []string { return append(os.Environ(), MarkName+"=
 
 // MarkName is the environment variable that contains the work directory of a child's harness.
 const MarkName = "LOCKCHAOS_WORKDIR"
+
+// Version returns the first line that a program prints for --version.
+func Version(ctx context.Context, path string) (string, error) {
+	out, err := exec.CommandContext(ctx, path, "--version").Output()
+	if err != nil {
+		return "", fmt.Errorf("cannot ask %s for its version: %w", path, err)
+	}
+	line, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
+	return line, nil
+}

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -25,17 +26,11 @@ func readStat(path string) (ProcStat, error) {
 	if len(f) < 20 {
 		return ProcStat{}, fmt.Errorf("%s: it has %d fields, expected at least 20", path, len(f))
 	}
-	parent, err := strconv.Atoi(f[1])
-	if err != nil {
-		return ProcStat{}, fmt.Errorf("%s: parent: %w", path, err)
-	}
-	group, err := strconv.Atoi(f[2])
-	if err != nil {
-		return ProcStat{}, fmt.Errorf("%s: process group: %w", path, err)
-	}
-	start, err := strconv.ParseUint(f[19], 10, 64)
-	if err != nil {
-		return ProcStat{}, fmt.Errorf("%s: start time: %w", path, err)
+	parent, errParent := strconv.Atoi(f[1])
+	group, errGroup := strconv.Atoi(f[2])
+	start, errStart := strconv.ParseUint(f[19], 10, 64)
+	if err := cmp.Or(errParent, errGroup, errStart); err != nil {
+		return ProcStat{}, fmt.Errorf("%s: %w", path, err)
 	}
 	return ProcStat{State: f[0], parent: parent, Group: group, Start: start}, nil
 }

@@ -11,7 +11,7 @@ import (
 
 	goredislib "github.com/redis/go-redis/v9"
 
-	"lockchaos/internal/cluster/local/wire"
+	"lockchaos/internal/protocol/resp"
 )
 
 // Sizes for filling a node with new keys until it evicts the old ones.
@@ -137,7 +137,7 @@ func InfoField(ctx context.Context, client *goredislib.Client, section, field st
 	if err != nil {
 		return "", err
 	}
-	v, ok := wire.Fields(text)[field]
+	v, ok := resp.Info(text)[field]
 	if !ok {
 		return "", errors.New("INFO " + section + " has no " + field)
 	}

@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/cluster/local/redisserver/observer"
 	"lockchaos/internal/cluster/local/service"
 	"lockchaos/internal/cluster/local/wire"
+	"lockchaos/internal/protocol/resp"
 )
 
 // Service is Redis: independent servers, or a master with replicas and Sentinels.
@@ -177,7 +178,7 @@ func (n *Node) identify(ctx context.Context, _, addr string) error {
 	if err := cmp.Or(err, c.Ping(ctx).Err()); err != nil { // PING fails while the server loads its files, and INFO does not
 		return err
 	}
-	info := wire.Fields(text)
+	info := resp.Info(text)
 	if info["process_id"] != strconv.Itoa(n.Proc.Pid) {
 		return fmt.Errorf("%w: another server answers at %s (pid %s)", process.ErrPortTaken, addr, info["process_id"])
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/cluster/local/wire"
+	"lockchaos/internal/protocol/resp"
 )
 
 // receipt finds out whether a server has told a client that it has synced again. A power cut must
@@ -71,7 +72,7 @@ func (r *receipt) waits(ctx context.Context) (calls string, waiting bool, err er
 		waiting = waiting || strings.Contains(client, " flags=b") && strings.Contains(client, " cmd=waitaof ")
 	}
 	info, err := r.conn.Info(ctx, "commandstats").Result()
-	return wire.Fields(info)["cmdstat_waitaof"], waiting, err
+	return resp.Info(info)["cmdstat_waitaof"], waiting, err
 }
 
 func (r *receipt) synced(ctx context.Context) (bool, error) {

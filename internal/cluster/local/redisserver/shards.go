@@ -15,9 +15,9 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/process"
 	"lockchaos/internal/cluster/local/service"
-	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/history"
 	"lockchaos/internal/protocol/hashslot"
+	"lockchaos/internal/protocol/resp"
 	"lockchaos/internal/sys/concurrent"
 )
 
@@ -77,12 +77,12 @@ func joinShards(ctx context.Context, g *service.Group) (service.Failovers, error
 
 func (s *Shards) serves(ctx context.Context, n *service.Node) error {
 	text, err := s.clients[n].ClusterInfo(ctx).Result()
-	if state := wire.Fields(text)["cluster_state"]; state != "ok" {
+	if state := resp.Info(text)["cluster_state"]; state != "ok" {
 		return errors.Join(err, fmt.Errorf("cluster_state is %q", state))
 	}
 	text, err = s.clients[n].Info(ctx, "replication").Result()
 	// The first bytes of the stream are the master's PING, which it sends each second.
-	if info := wire.Fields(text); n.Role == cluster.RoleReplica && (info["master_link_status"] != "up" || info["repl_backlog_histlen"] == "0") {
+	if info := resp.Info(text); n.Role == cluster.RoleReplica && (info["master_link_status"] != "up" || info["repl_backlog_histlen"] == "0") {
 		return errors.Join(err, errors.New("it has received nothing from its master"))
 	}
 	return err

@@ -137,18 +137,7 @@ func (p Login) Ask(ctx context.Context, addr string, command ...any) (string, er
 // Info returns the fields of one section of a server's INFO.
 func (p Login) Info(ctx context.Context, addr, section string) (map[string]string, error) {
 	text, err := p.Ask(ctx, addr, "INFO", section)
-	return Fields(text), err
-}
-
-// Fields parses the reply to INFO.
-func Fields(text string) map[string]string {
-	info := map[string]string{}
-	for line := range strings.Lines(text) {
-		if k, v, ok := strings.Cut(strings.TrimSpace(line), ":"); ok {
-			info[k] = v
-		}
-	}
-	return info
+	return resp.Info(text), err
 }
 
 // Ping checks that a server answers. It must take exactly one round trip, because faults measure

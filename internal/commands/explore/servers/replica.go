@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/commands/explore/stepping"
+	"lockchaos/internal/protocol/resp"
 	"lockchaos/internal/sys/concurrent"
 )
 
@@ -89,7 +89,7 @@ func (s *stage) awaitReplica() error {
 
 func (s *stage) offset(ctx context.Context, node int, field string) (offset int64, linked bool, err error) {
 	text, err := s.cluster.Direct(s.serverAt(node)).Info(ctx, "replication").Result()
-	info := wire.Fields(text)
+	info := resp.Info(text)
 	offset, _ = strconv.ParseInt(info[field], 10, 64) // a node that has just started may lack it
 	return offset, info["master_link_status"] == "up", err
 }

@@ -241,9 +241,9 @@ func (o *Observer) queryState(ctx context.Context) (serverState, error) {
 	if err != nil {
 		return serverState{}, err
 	}
-	r := wire.Fields(replication.Val())
+	r := resp.Info(replication.Val())
 	s := serverState{
-		lock: record.Seen(o.Key, l), runID: wire.Fields(server.Val())["run_id"],
+		lock: record.Seen(o.Key, l), runID: resp.Info(server.Val())["run_id"],
 		replica: r["role"] != "master", streams: r["repl_backlog_active"] == "1", replid: r["master_replid"],
 		earlierID: r["master_replid2"],
 	}

@@ -20,9 +20,9 @@ import (
 	"lockchaos/internal/cluster/local/hidden"
 	"lockchaos/internal/cluster/local/outside"
 	"lockchaos/internal/cluster/local/service"
-	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/cluster/record"
 	"lockchaos/internal/cluster/witness"
+	"lockchaos/internal/protocol/resp"
 	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/sys/rawio"
 )
@@ -196,7 +196,7 @@ func (o *Observer) Settle(wait time.Duration) {
 		o.drain()
 		return
 	}
-	sent, _ := strconv.ParseInt(wire.Fields(info)["master_repl_offset"], 10, 64)
+	sent, _ := strconv.ParseInt(resp.Info(info)["master_repl_offset"], 10, 64)
 	for ctx.Err() == nil {
 		if !o.drain() && o.attach(ctx) != nil {
 			return
