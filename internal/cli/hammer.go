@@ -64,15 +64,18 @@ Faults of the worker that has the lock:
   holder-crash       The worker dies, and a new process takes its place.
 
 Faults of a server that stores the lock. Each strikes during a stretched hold, to show a second holder, and during your own --work, to measure the outage:
-  restart            The server restarts without its disk.
+  restart            The server restarts without its disk. This includes minority-restart.
   minority-restart   Only three of five servers get the lock. Then one of the three restarts without its disk.
-  clock-jump         The server's clock jumps forward.
+  clock-jump         The server's clock jumps forward. This includes minority-clock.
   minority-clock     Only three of five servers get the lock. Then the clock of one of the three jumps forward.
   crash              The server dies, and stays down until each worker is back, or a lease and a failover are over.
   lagging-crash      The master dies before its replicas have the lock. This fault gets a lease that outlasts the failover.
   server-pause       The server hangs for longer than a failover and the timeouts of the clients.
   delay              Toxiproxy slows down the connections to the server. This fault is not in the default list.
   partition          The server and the holder are cut off from all others.
+  waking-master      The master hangs, and wakes just after the Sentinels have promoted a replica. server-pause includes this.
+  planned-failover   An operator replaces the master, which still takes writes.
+  late-command       A script of a refused try arrives late, and then a release.
 
 Failovers of a managed Redis (use --locks managed, or add :nodes=managed to a lock):
   dropped            The connections to the old primary are closed.

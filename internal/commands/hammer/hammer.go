@@ -59,6 +59,8 @@ type Call struct {
 	saveFailure saveFailure
 	// named has the kinds of fault that the user has chosen.
 	named []string
+	// keepsTTL is set if no round may have a longer lease. A user's own lock may have only the one that the user has named.
+	keepsTTL bool
 	// isOneCycle is set if the call has one shared round, however long. It keeps all its runs.
 	isOneCycle bool
 	played     int // rounds so far, including those for the faults of a stuck run
@@ -110,9 +112,9 @@ func Plan(o Options) (*Call, error) {
 		return nil, err
 	}
 	s.SideBySide = c.triesSideBySide(o, s)
-	c.times = timesOf(c.locks, s)
+	c.times, c.keepsTTL = timesOf(c.locks, s), o.TTL != 0 && slices.ContainsFunc(c.locks, (*lock).isUsers)
 	if slices.Contains(c.kinds, plan.LaggingCrash) {
-		s.LaggingTTL = c.laggingTTL(o)
+		s.LaggingTTL = c.laggingTTL()
 	}
 	if o.isRandom() {
 		if err := c.planRandom(&s, o.World); err != nil {
@@ -141,10 +143,10 @@ func Plan(o Options) (*Call, error) {
 	return c, nil
 }
 
-// laggingTTL outlasts a failover. But a user's own lock may have only the lease that the user has named.
-func (c *Call) laggingTTL(o Options) time.Duration {
-	if o.TTL != 0 && slices.ContainsFunc(c.locks, (*lock).isUsers) {
-		return o.TTL
+// laggingTTL outlasts a failover.
+func (c *Call) laggingTTL() time.Duration {
+	if c.keepsTTL {
+		return c.times.TTL
 	}
 	return c.times.BeyondFailover().TTL
 }

@@ -56,9 +56,7 @@ func (l *lock) target() plan.Target {
 	on.HasPeers = on.FailsOver && !sys.OneAddress && !l.IsPostgres()
 	on.HasOperator = on.HasSentinel || sys.Elects
 	on.PausesWrites = l.Setup.PauseWrites
-	if !l.External() { // go-redis always leaves a dead Sentinel, but later than a test with our short timeouts can wait
-		on.SparesSentinel, on.Leaves = !l.hasOwnTimeouts, leavesSentinel
-	}
+	on.SparesSentinel = on.HasSentinel && !l.External() // go-redis leaves a dead one, but only after minutes. The year measures that
 	on.HasVotes = sys.Quorum() > 1
 	on.EndsWithConnection = l.IsPostgres()
 	if a := l.Setup.Address; a != nil {
@@ -71,11 +69,7 @@ func (l *lock) target() plan.Target {
 	return on
 }
 
-const (
-	election = 2 * time.Second
-	// leavesSentinel outlasts the dials and retries of go-redis at a dead Sentinel.
-	leavesSentinel = 150 * time.Second
-)
+const election = 2 * time.Second
 
 // failoverOf returns how long a lock needs to replace a server.
 func failoverOf(l *lock) time.Duration {
@@ -104,7 +98,7 @@ func timesOf(all []*lock, s tally.Settings) plan.Times {
 
 func (c *Call) setupOf(l *lock) tally.Setup {
 	s := tally.Setup{Machines: l.Machines, Client: l.Client, Settings: l.SettingsTaken(), AgainstSilence: againstSilence(l)}
-	s.HasOwnTimeouts = l.hasOwnTimeouts
+	s.HasOwnTimeouts, s.SparesSentinel = l.hasOwnTimeouts, l.target().SparesSentinel
 	s.OurClient = !l.External() && (l.System.OneAddress || c.staging != nil)
 	s.Changed = l.changed
 	s.Lags, s.AddressGap = l.target().Lags, l.target().Gap

@@ -193,7 +193,7 @@ func TestCompareReportsWorkThatGotWorse(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	night := func(lock string, seed int64, change func(*Options)) *results.Result {
-		o := options(25*time.Second, "crash", lock)
+		o := options(40*time.Second, "crash", lock)
 		o.Guards, o.Seed, o.Workers = []string{"none", "fence-read"}, seed, 3
 		change(&o)
 		c, _ := simulated(t, o, nil)
@@ -205,7 +205,7 @@ func TestCompareReportsWorkThatGotWorse(t *testing.T) {
 		want          string
 	}{
 		{night("single", 1, func(o *Options) { o.Persistence = "always" }), night("single", 1, same), "[single, guard fence-read: keeps working]"},
-		{night("sentinel", 1, same), night("sentinel", 1, func(o *Options) { o.DownAfter, o.For = 4*time.Second, 25*time.Second }), "[sentinel: crash, outage]"},
+		{night("sentinel", 1, same), night("sentinel", 1, func(o *Options) { o.DownAfter = 10 * time.Second }), "[sentinel: crash, outage]"},
 		{night("sentinel", 2, same), night("sentinel", 3, same), "[]"},
 	} {
 		var names []string

@@ -62,18 +62,17 @@ func (x recountedTry) outcome(later []*claim, ttl time.Duration) tally.Outcome {
 		}
 		busyUntil = max(busyUntil, c.until)
 	}
-	var refusedSince time.Duration
+	refusedSince, refusals := time.Duration(0), 0
 	for _, c := range later {
 		if c.used == 0 { // its lease was over before it read
 			continue
 		}
-		if !c.refused {
-			refusedSince = 0
-			continue
-		}
-		refusedSince = cmp.Or(refusedSince, c.got)
-		if c.got-refusedSince > ttl*3/4 && c.got > x.repair {
+		if refusals >= 3 && c.got-refusedSince > ttl*3/4 && c.got > x.repair {
 			return tally.Stuck
+		}
+		refusedSince, refusals = cmp.Or(refusedSince, c.got), refusals+1
+		if !c.refused {
+			refusedSince, refusals = 0, 0
 		}
 	}
 	switch first := slices.IndexFunc(later, func(c *claim) bool { return c.wrote > 0 }); {

@@ -74,6 +74,9 @@ func (c *Call) timesIn(k *plan.Kind) plan.Times {
 	if k == plan.LaggingCrash {
 		t.TTL = c.result.Settings.LaggingTTL
 	}
+	if (k == plan.WakingMaster || k == plan.PlannedFailover) && !c.keepsTTL {
+		t.TTL = max(t.TTL, plan.BeyondSwitch)
+	}
 	return t
 }
 

@@ -60,12 +60,13 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		"a greedy worker gives way": {"minority-clock", "redlock", func(o *Options) {
 			o.TTL, o.Work, o.Rest, o.Workers = 18*time.Second, "3.8s", 0, 2
 		}, 0, []string{"bare majority, then clock jump two holders"}},
-		"a failover outlasts the lease":         {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a machine dies back in ", "lease 30 s, down-after 30 s"}},
-		"the lease outlasts a failover":         {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"a machine dies back in "}},
+		"a failover outlasts the lease":         {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a machine dies back in 6", "lease 30 s, down-after 30 s", "* Minutes longer"}},
+		"the lease outlasts a failover":         {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"a machine dies back in 3"}},
 		"replicas lag for a slow failover":      {"lagging-crash", "sentinel", func(o *Options) { o.DownAfter = 10 * time.Second }, 0, []string{"replicas lag two holders *", "outlasts the failover. Seen at 16 s."}},
 		"replicas lag for a long lease":         {"lagging-crash", "sentinel", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"replicas lag two holders Updates"}},
 		"a master hangs just before an acquire": {"server-pause", "sentinel", func(o *Options) { o.TTL = 3 * time.Second }, 0, []string{"a server hangs two holders Updates"}},
 		"a planned failover at a long lease":    {"planned-failover", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = 8*time.Second, 2 }, 0, []string{"a planned failover two holders"}},
+		"safeguards leave no moment untested":   {"crash,server-pause,planned-failover", "sentinel:hardened", func(o *Options) { o.Workers = 2 }, 0, nil},
 		"the recipe survives a late command":    {"late-command", "redlock:hardened", func(*Options) {}, 0, []string{"a lock command arrives late ok"}},
 		"a late release deletes the next lock":  {"late-command", "single-bare-del", func(*Options) {}, 1, []string{"a lock command arrives late two holders"}},
 		"a split leaves one worker":             {"partition", "single", func(*Options) {}, 0, []string{"splits down"}},

@@ -23,10 +23,8 @@ type Target struct {
 	HasOperator  bool // a command can replace its master or leader
 	PausesWrites bool // its master takes no writes during a planned failover
 	FailsOver    bool // another server takes the place of a master or leader
-	// SparesSentinel is set if a server dies and hangs without the Sentinel on its machine. Otherwise the client may need
-	// the time Leaves to turn to another Sentinel.
+	// SparesSentinel is set if a server dies and hangs without the Sentinel on its machine.
 	SparesSentinel bool
-	Leaves         time.Duration
 	// EndsWithConnection is set if a lock may end as soon as its connection does.
 	EndsWithConnection bool
 	// HasDisk is set if a server must lose its files to restart empty. Down is how long a restart takes at least.
@@ -93,10 +91,7 @@ func (f Fault) untilRival(s spec, t Times, on Target) spec {
 	if f.IsWatched {
 		linger, longest = t.watch(f.Kind)
 	}
-	if slices.Equal(s.Nodes, machine) {
-		longest += on.Leaves
-	}
-	if on.HasSentinel && s.Hosts == nil { // a worker that writes again has left the silent master
+	if on.HasSentinel && s.Kind == "pause-node" { // a worker that writes again has left it. A dial to a dead one may still be under way
 		linger = min(linger, t.linger()+t.Rest)
 	}
 	if on.FailsOver {
@@ -185,8 +180,9 @@ func (f Fault) machine(on Target) []string {
 	return holder
 }
 
+// crash lets only the process of a master die in a stretched try, because rivals that hang would hide a second holder.
 func crash(f Fault, t Times, on Target) []spec {
-	return []spec{f.untilRival(spec{Kind: "crash-node", Nodes: f.machine(on), Silent: true, Settle: on.HasSentinel}, t, on)}
+	return []spec{f.untilRival(spec{Kind: "crash-node", Nodes: f.machine(on), Silent: f.IsWatched || !on.HasSentinel, Settle: on.HasSentinel}, t, on)}
 }
 
 func serverPause(f Fault, t Times, on Target) []spec {

@@ -11,6 +11,10 @@ import (
 // This file has the faults that come just before the hold that they aim at. Their moments last for milliseconds, so the
 // workers take fixed turns: w1 gets that hold, and its rivals begin to ask when it has read.
 
+// BeyondSwitch is a lease whose stretched hold lasts from a promotion until the clients know of it. A shorter one breaks,
+// too, but only if its holder asks later, at a moment that we cannot see.
+const BeyondSwitch = 2 * time.Second
+
 const w1, w2 = "w1", "w2"
 
 func before(worker string, do history.Do, nth int) faults.Point {

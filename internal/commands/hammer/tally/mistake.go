@@ -168,7 +168,7 @@ func (c *analyser) asListed(m Mistake) Mistake {
 	i := slices.IndexFunc(c.listed, func(b *bugs.Bug) bool {
 		return slices.ContainsFunc(b.Shows, isShown) || strings.ReplaceAll(b.Finding, "/", "-") == m.Name
 	})
-	if i >= 0 && len(c.faults) > 0 && c.faults[0].kind.Leads {
+	if i >= 0 && c.hasFixedTurns() {
 		m.Known, m.IsStock = c.listed[i].Library.Name+"/"+c.listed[i].Name(), true
 	}
 	return m

@@ -146,6 +146,8 @@ type Setup struct {
 	HasOwnSettings bool `json:"own_settings,omitempty"`
 	// HasOwnTimeouts is set if the user has chosen the lease or the down-after.
 	HasOwnTimeouts bool `json:"own_timeouts,omitempty"`
+	// SparesSentinel is set if a server died and hung without the Sentinel on its machine.
+	SparesSentinel bool `json:"spares_sentinel,omitempty"`
 	// Client is the library that talks to Redis, if we know it.
 	Client string `json:"client,omitempty"`
 	// Voters is the number of servers of a lock that needs a majority of them.

@@ -83,6 +83,9 @@ func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
 	t, late := c.workIn(f, end)
 	t.Kind, t.Hold, t.Outcome = f.kind.Name, f.hold(), t.Work
 	t.N, t.Run = 1, c.Dir
+	if f.kind == plan.LaggingCrash && t.Hold == Stretched && t.Work == Down && !t.Hung { // we repair it after the first rival
+		t.Work, t.Outcome, t.ShutOut, t.Saw = Back, Back, false, ""
+	}
 	isHidden := t.Work != Stuck && c.hidesOutage(f)
 	if isHidden && t.Work != Untested {
 		t.Outcome = Held
@@ -213,7 +216,9 @@ func (c *analyser) rivalsIn(in period, holder string) (all []*facts.Op) {
 	return all
 }
 
-func (c *analyser) hasSlowRivals() bool { return c.usualHandover() > c.ttl()/2 }
+func (c *analyser) hasSlowRivals() bool { return !c.hasFixedTurns() && c.usualHandover() > c.ttl()/2 }
+
+func (c *analyser) hasFixedTurns() bool { return len(c.faults) > 0 && c.faults[0].kind.Leads }
 
 // usualHandover returns the median time for which the lock was free before a rival took it. A rival that needs long
 // for a free lock would also miss a lost one.

@@ -35,7 +35,7 @@ func (c *analyser) workIn(f *fault, end time.Duration) (Tries, period) {
 		t.Work, t.StuckFence = Stuck, true
 	case isLast && c.ending.isStuck:
 		t.Work = Stuck
-	case c.costsOnlyALease(f, o):
+	case c.costsOnlyALease(f, end):
 		t.Work = Held
 	case c.isDown(f, o):
 		t.Work, t.ShutOut = Down, c.hasShutOut(f)
@@ -52,10 +52,10 @@ func (c *analyser) workIn(f *fault, end time.Duration) (Tries, period) {
 
 // costsOnlyALease reports whether a holder that did not release has stopped the work for at most its lease and a second.
 // No lock with a lease does better.
-func (c *analyser) costsOnlyALease(f *fault, o outage.Outage) bool {
+func (c *analyser) costsOnlyALease(f *fault, end time.Duration) bool {
 	most, struck := c.ttl()+outage.Grace, f.strike().Start.T
 	hasResumed := len(c.meter.HoldsIn(period{From: struck, To: struck + most})) > 0
-	return (f.kind == plan.HolderCrash || f.kind == plan.LateCommand) && hasResumed && o.Lost <= most
+	return (f.kind == plan.HolderCrash || f.kind == plan.LateCommand) && hasResumed && c.meter.Within(period{From: struck, To: end}).Lost <= most
 }
 
 // isDown reports whether a worker was still late when we repaired a fault, or never came back from a failover.
