@@ -25,6 +25,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/engine/scenario/scenarios"
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/program"
 	"lockchaos/workloads/workload"
 )
@@ -145,7 +146,9 @@ func (f adviseFlags) advise(ctx context.Context, cases []advise.Case, out io.Wri
 	}
 	a.Also = cases[1:]
 	if f.format == "terminal" {
-		return errors.Join(a.Text(out), wrong)
+		d := a.Document()
+		d.Blocks = append(d.Blocks, document.Paragraph{Text: "--format markdown writes a page with pictures."})
+		return errors.Join(d.Terminal(out, document.Screen, show.Columns(out)), wrong)
 	}
 	if f.file == "" {
 		f.file = "advise-" + a.Name + ".md"

@@ -15,7 +15,7 @@ import (
 	"lockchaos/internal/testkit/testtier"
 )
 
-// The runs confirm the advice for each case, and the output has at most ten lines after the code.
+// The runs confirm the advice for each case, and the output has few lines after the code.
 func TestAdvise(t *testing.T) {
 	testtier.In(t, testtier.Long)
 	t.Parallel()
@@ -28,7 +28,7 @@ func TestAdvise(t *testing.T) {
 		r := command(t, "advise", c.Name, "--trials", trials)
 		r.expect(t, results.ExitExpected, "enough to "+c.Does, c.Form+":\n\n"+c.Code+"\n\n", c.Harm+" in "+trials+" of "+trials+" runs")
 		_, words, _ := strings.Cut(r.out.String(), "\nMeasured")
-		if n := strings.Count(words, "\n"); n > 10 || strings.Contains(r.out.String(), "NOT PROVEN") {
+		if n := strings.Count(words, "\n"); n > 16 || strings.Contains(r.out.String(), "NOT PROVEN") {
 			t.Errorf("%d lines:\n%s", n, r.out.String())
 		}
 		if c.Guard != "none" { // the answer and the command that it shows agree about the lock alone
@@ -77,7 +77,7 @@ func TestAdviseQuestions(t *testing.T) {
 		"--breaks yes":                                  {results.ExitUsage, "an answer is missing"},
 		"--breaks yes --atomic maybe":                   {results.ExitUsage, `--atomic "maybe": expected yes or no`},
 		"--breaks no --trials 1":                        {results.ExitExpected, "Yes, a lock is enough to refresh a cache. Use a plain lock"},
-		"--breaks y --atomic y":                         {results.ExitExpected, "The same answers fit these cases: streams"},
+		"--breaks y --atomic y":                         {results.ExitExpected, "The same answers fit these cases:\n- streams"},
 		"payment --breaks yes":                          {results.ExitUsage, "not both"},
 		"parcel":                                        {results.ExitUsage, `unknown case "parcel", expected one of payment, streams`},
 		"payment --on remote":                           {results.ExitUsage, `--on "remote": expected sim or local`},
@@ -110,13 +110,13 @@ func TestAdviseUnproven(t *testing.T) {
 		t.Fatalf("%+v, %v", a, err)
 	}
 	var text, page strings.Builder
-	if _, err := a.Markdown(&page, "x"); err != nil || a.Text(&text) != nil {
+	if _, err := a.Markdown(&page, "x"); err != nil || a.Document().Write(&text, "terminal", 0) != nil {
 		t.Fatal(err)
 	}
 	if !strings.HasPrefix(text.String(), "NOT PROVEN") || !strings.Contains(text.String(), "in 2 of 2 runs; with a unique key for the order, in 2 of 2 runs") {
 		t.Error(text.String())
 	}
-	if !strings.Contains(page.String(), "**Decision:** open.") || strings.Contains(page.String(), "Is a lock enough?") {
+	if !strings.Contains(page.String(), "**NOT PROVEN") || strings.Contains(page.String(), "is not enough") {
 		t.Error(page.String())
 	}
 }

@@ -2,7 +2,6 @@ package advise
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/report"
+	"lockchaos/internal/report/document"
 	"lockchaos/workloads/workload"
 )
 
@@ -115,48 +115,47 @@ const unproven = "NOT PROVEN: these runs do not show what the guide says. Do not
 // whichLock has the rule by which hammer chooses.
 const whichLock = "If you use a lock, take the fewest machines whose minutes of outage a year fit your budget: chaos hammer counts them. A paused holder breaks Sentinel and Redlock too."
 
-// Text writes the code with its limits, and about ten lines around it.
-func (a *Answer) Text(w io.Writer) error {
-	var b strings.Builder
-	use := "Use"
+// Document has the decision, the code with its limits, and the runs that prove it.
+func (a *Answer) Document() document.Document {
+	costs := document.List{Title: costTitle + ":", Style: document.Aside}
+	for _, r := range a.Rows {
+		if r.cost() != "" {
+			costs.Items = append(costs.Items, document.Item{Text: r.Form + ": " + r.cost()})
+		}
+	}
+	var remarks, also []string
+	if a.EnoughIf != "" {
+		remarks = append(remarks, fmt.Sprintf(`This command assumes that %s, so it reports "no damage, but %s".`, a.EnoughIf, a.Finding))
+	}
+	remarks = append(append(remarks, a.Unmeasured...), "The pause is made on purpose. The runs show that the damage can happen, not how often: `./chaos odds` estimates that.")
+	if a.Where == worlds[scenario.Simulation] {
+		remarks = append(remarks, "The lock library is real, and the servers are simulated. `--on local` uses real servers.")
+	}
+	blocks := append(append([]document.Block{a.decision()}, a.listings()...),
+		document.Paragraph{Text: fmt.Sprintf("Measured (%s), with a pause longer than the lease: %s.", a.setting(), a.result())},
+		costs, document.Code{Label: "Repeat it", Text: a.Command}, bullets("", remarks),
+		document.Paragraph{Text: "For the design document: " + strings.Join(a.Design[:], " ")})
+	if a.Proven {
+		blocks = append(blocks, document.Paragraph{Text: whichLock})
+	}
+	for _, c := range a.Also {
+		also = append(also, fmt.Sprintf("%s (%s)", c.Name, c.Does))
+	}
+	return document.Document{Title: "How do we " + a.Does + "?", Blocks: append(blocks, bullets("The same answers fit these cases:", also))}
+}
+
+// decision says whether a lock is enough, and leads to the code.
+func (a *Answer) decision() document.Paragraph {
+	text := fmt.Sprintf("No, a lock alone is not enough to %s. Use", a.Does)
 	switch {
 	case !a.Proven:
-		fmt.Fprintln(&b, unproven)
+		return document.Paragraph{Text: unproven + " It suggests " + a.Form + ":", Tone: document.Bad}
 	case len(a.Rows) == 1:
-		fmt.Fprintf(&b, "Yes, a lock is enough to %s. ", a.Does)
+		text = fmt.Sprintf("Yes, a lock is enough to %s. Use", a.Does)
 	case a.EnoughIf != "":
-		fmt.Fprintf(&b, "A lock alone is enough to %s only if %s. ", a.Does, a.EnoughIf)
-		use = "Otherwise use"
-	default:
-		fmt.Fprintf(&b, "No, a lock alone is not enough to %s. ", a.Does)
+		text = fmt.Sprintf("A lock alone is enough to %s only if %s. Otherwise use", a.Does, a.EnoughIf)
 	}
-	fmt.Fprintf(&b, "%s %s:\n\n%s", use, a.Form, a.plainCode())
-	fmt.Fprintf(&b, "Measured (%s), with a pause longer than the lease: %s.\n", a.setting(), a.result())
-	if a.Rows[0].cost() != "" {
-		var all []string
-		for _, r := range a.Rows {
-			all = append(all, r.Form+" "+r.cost())
-		}
-		fmt.Fprintf(&b, "%s: %s.\n", costTitle, strings.Join(all, "; "))
-	}
-	fmt.Fprintf(&b, "Repeat it: %s\n", a.Command)
-	if a.EnoughIf != "" {
-		fmt.Fprintf(&b, "  %s\n", a.assumption())
-	}
-	b.WriteString(bullets(a.Unmeasured))
-	if a.Proven {
-		fmt.Fprintln(&b, whichLock)
-	}
-	fmt.Fprintf(&b, "For the design document (--format markdown writes a page with pictures):\n  %s\n", strings.Join(a.Design[:], "\n  "))
-	if len(a.Also) > 0 {
-		var names []string
-		for _, c := range a.Also {
-			names = append(names, fmt.Sprintf("%s (%s)", c.Name, c.Does))
-		}
-		fmt.Fprintf(&b, "The same answers fit these cases: %s\n", strings.Join(names, ", "))
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
+	return document.Paragraph{Text: text + " " + a.Form + ":", Style: document.Key}
 }
 
 // setting says where the runs took place, and with which lock if the user chose one.
@@ -165,11 +164,6 @@ func (a *Answer) setting() string {
 		return a.Where
 	}
 	return a.Where + ", lock " + a.Lock
-}
-
-// assumption explains the verdict that Command prints for a case with EnoughIf.
-func (a *Answer) assumption() string {
-	return fmt.Sprintf(`This command assumes that %s, so it reports "no damage, but %s".`, a.EnoughIf, a.Finding)
 }
 
 // result describes the damage with each form of protection in one sentence.

@@ -1,6 +1,7 @@
 package advise
 
 import (
+	"html"
 	"strings"
 	"testing"
 
@@ -12,7 +13,7 @@ func TestEachCodeHasItsLimits(t *testing.T) {
 	for _, c := range Cases {
 		a := &Answer{Case: c, Proven: true, Rows: []Row{{}}}
 		var terminal, page strings.Builder
-		if _, err := a.Markdown(&page, c.Name); err != nil || a.Text(&terminal) != nil {
+		if _, err := a.Markdown(&page, c.Name); err != nil || a.Document().Write(&terminal, "terminal", 0) != nil {
 			t.Fatal(err)
 		}
 		for _, text := range []string{terminal.String(), page.String()} {
@@ -26,7 +27,7 @@ func TestEachCodeHasItsLimits(t *testing.T) {
 					t.Errorf("%s: %.20q has no limits", c.Name, code)
 				}
 				for _, limit := range limits {
-					if !strings.Contains(below, program.In(limit)) {
+					if !strings.Contains(html.UnescapeString(strings.ReplaceAll(below, `\`, "")), program.In(limit)) {
 						t.Errorf("%s: %.20q lacks the limit %q:\n%s", c.Name, code, limit, text)
 					}
 				}

@@ -2,10 +2,10 @@ package advise
 
 import (
 	"embed"
-	"fmt"
 	"slices"
 	"strings"
 
+	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/program"
 )
 
@@ -26,8 +26,9 @@ func code(name string) string {
 // commitAdvice follows the SQL of each case.
 const commitAdvice = "Commit after each call, or after the transaction that a comment names: drivers such as psycopg do not commit by themselves. " +
 	"A client that is paused before its commit blocks the others. The next line ends each transaction of your user that is idle for 10 s, on new connections. " +
-	"A SELECT also opens a transaction, so first make your program commit before any long work, or choose a time above its longest work: " +
-	"ALTER ROLE CURRENT_USER SET idle_in_transaction_session_timeout = '10s';"
+	"A SELECT also opens a transaction, so first make your program commit before any long work, or choose a time above its longest work:"
+
+const idleTimeout = "ALTER ROLE CURRENT_USER SET idle_in_transaction_session_timeout = '10s';"
 
 // lostCommits is a limit of all SQL.
 const lostCommits = "A failover to an asynchronous replica can lose the last commits, and their protection with them."
@@ -37,39 +38,30 @@ var fenceLimits = []string{
 	"It gets stuck when Redis loses the token counter (docs/fencing.md#repair-a-stuck-fence).",
 }
 
-// listing returns the code of a case and its alternative, each with its limits. block formats one file.
-func (c Case) listing(block func(language, code string) string) string {
-	file := func(language, code string, limits []string) string {
+// listings returns the code of a case and its alternatives, each with its limits.
+func (c Case) listings() (all []document.Block) {
+	add := func(intro, language, code string, limits []string) {
 		if language == "sql" {
 			limits = append(slices.Clip(limits), lostCommits)
 		}
-		return block(language, code) + "\n\nLimits of this code:\n\n" + bullets(limits) + "\n"
+		if code != "" {
+			all = append(all, document.Paragraph{Text: intro}, document.Listing{Text: code}, bullets("Limits of this code:", limits))
+		}
 	}
-	text := file(c.Language, c.Code, c.Limits)
+	add("", c.Language, c.Code, c.Limits)
 	if c.Language == "sql" {
-		text += commitAdvice + "\n\n"
+		all = append(all, document.Paragraph{Text: commitAdvice}, document.Code{Text: idleTimeout})
 	}
-	if c.RedisCode != "" {
-		text += "Or, if the data is in Redis:\n\n" + file("lua", c.RedisCode, c.RedisLimits)
-	}
-	if c.fence != "" {
-		text += "Only if a write cannot name the version that it has read, use a fence instead:\n\n" + file("sql", c.fence, fenceLimits)
-	}
-	return text
+	add("Or, if the data is in Redis:", "lua", c.RedisCode, c.RedisLimits)
+	add("Only if a write cannot name the version that it has read, use a fence instead:", "sql", c.fence, fenceLimits)
+	return all
 }
 
-// bullets returns a list for a terminal or a page. Its commands name this program.
-func bullets(items []string) (list string) {
-	for _, item := range items {
-		list += "* " + program.In(item) + "\n"
+// bullets returns a list whose commands name this program.
+func bullets(title string, texts []string) document.List {
+	list := document.List{Title: title, HasCode: true}
+	for _, text := range texts {
+		list.Items = append(list.Items, document.Item{Text: program.In(text)})
 	}
 	return list
-}
-
-func (c Case) plainCode() string {
-	return c.listing(func(_, code string) string { return code })
-}
-
-func (c Case) markdownCode() string {
-	return c.listing(func(language, code string) string { return fmt.Sprintf("```%s\n%s\n```", language, code) })
 }

@@ -33,10 +33,10 @@ func printed(t *testing.T, name, language string) string {
 	must(t, err)
 	file, a := string(b), Answer{Case: c, Rows: []Row{{}}}
 	var text, page strings.Builder
-	must(t, a.Text(&text))
+	must(t, a.Document().Write(&text, "terminal", 40))
 	_, err = a.Markdown(&page, name)
 	must(t, err)
-	if !strings.Contains(text.String(), "\n\n"+file+"\n") || !strings.Contains(page.String(), "```"+language+"\n"+file+"```") {
+	if !strings.Contains(text.String(), "\n\n"+file+"\n") || !strings.Contains(page.String(), "```\n"+file+"```") {
 		t.Fatalf("%s.%s is missing in one of\n%s\n%s", name, language, &text, &page)
 	}
 	return file

@@ -14,7 +14,6 @@ import (
 
 // A client is paused between a call and its commit. A rival must get its turn, and the paused client must change nothing.
 func testPausedBeforeCommit(t *testing.T, db *database) {
-	limit := regexp.MustCompile(`ALTER ROLE .*;`).FindString(commitAdvice)
 	for name, c := range map[string]struct{ first, call, wins string }{
 		"payment":   {"SELECT 1", "SELECT start_charge(1)", "t"},
 		"streams":   {"SELECT 1", "SELECT play_stream(1, 'dCLIENT', 1, '1 hour')", "t"},
@@ -26,7 +25,7 @@ func testPausedBeforeCommit(t *testing.T, db *database) {
 	} {
 		db.load(t, name)
 		db.server[0]("%s", c.first)
-		db.expect(t, strings.Replace(limit, "10s", "200ms", 1), "") // it counts only for new connections
+		db.expect(t, strings.Replace(idleTimeout, "10s", "200ms", 1), "") // it counts only for new connections
 		paused := db.connect(t)
 		db.expect(t, "ALTER ROLE CURRENT_USER RESET ALL", "")
 		if got := paused(uncommitted+"%s", strings.ReplaceAll(c.call, "CLIENT", "1")); got != c.wins {
