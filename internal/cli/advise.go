@@ -163,10 +163,7 @@ func (f adviseFlags) advise(ctx context.Context, cases []advise.Case, out io.Wri
 	for _, p := range pictures {
 		file := filepath.Join(dir, p.Name)
 		saved += ", " + file
-		err = errors.Join(err, show.Save(nil, file, func(w io.Writer) error {
-			_, err := io.WriteString(w, p.SVG)
-			return err
-		}))
+		err = errors.Join(err, show.SaveBytes(file, []byte(p.SVG)))
 	}
 	if err == nil {
 		_, err = fmt.Fprintf(out, "saved: %s\n", saved)

@@ -47,9 +47,7 @@ func checkCommand() *cobra.Command {
 					break
 				}
 			}
-			if err := results.SaveTrustByBatch(all); err != nil {
-				errs = errors.Join(errs, exit.Harness(err))
-			}
+			errs = errors.Join(errs, exit.Harness(results.SaveTrustByBatch(all)))
 			if len(all) > 0 {
 				if err := showVerdict(cmd.OutOrStdout(), all, verbose); err != nil {
 					return exit.Harness(err)

@@ -12,26 +12,13 @@ import (
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/pair"
 	"lockchaos/internal/cli/show"
-	"lockchaos/internal/report"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/nearest"
 )
 
-// compareFormats lists the formats of a comparison, in the order of the help text.
-var compareFormats = []struct {
-	name  string
-	write func(*report.Comparison, io.Writer) error
-}{
-	{"terminal", (*report.Comparison).Terminal}, {"markdown", (*report.Comparison).Markdown}, {"json", (*report.Comparison).JSON},
-	{"html", (*report.Comparison).HTML},
-}
-
 func compareCommand() *cobra.Command {
 	var format, file, failOn, saveTo string
-	var names []string
-	for _, f := range compareFormats {
-		names = append(names, f.name)
-	}
+	names := []string{"terminal", "markdown", "json", "html"}
 	cmd := &cobra.Command{
 		Use:   "compare BEFORE AFTER",
 		Short: "Show what changed between two saved results",
@@ -62,8 +49,7 @@ With --fail-on new, the exit code says whether something got worse:
 			if err != nil {
 				return err
 			}
-			i := slices.Index(names, format)
-			if i < 0 {
+			if !slices.Contains(names, format) {
 				return exit.Usage(fmt.Errorf("--format %q%s", format, nearest.Instead(format, names)))
 			}
 			if failOn != "" && failOn != "new" {
@@ -77,7 +63,7 @@ With --fail-on new, the exit code says whether something got worse:
 			if err != nil {
 				return err
 			}
-			err = show.Save(cmd.OutOrStdout(), file, func(w io.Writer) error { return compareFormats[i].write(x, w) })
+			err = show.Save(cmd.OutOrStdout(), file, func(w io.Writer) error { return x.Write(w, format) })
 			if err != nil {
 				return err
 			}

@@ -125,11 +125,7 @@ func saveOne(out io.Writer, dir, file string, extras failure.Extras, about *resu
 	if err != nil {
 		return exit.Usage(err)
 	}
-	err = show.Save(out, file, func(w io.Writer) error {
-		_, err := w.Write(p.Zip)
-		return err
-	})
-	if err != nil {
+	if err := show.SaveBytes(file, p.Zip); err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "wrote %s (%s) with:\n%s", file, failure.Size(len(p.Zip)), failure.List(p.Files))

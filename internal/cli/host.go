@@ -37,10 +37,7 @@ func hostCommand() *cobra.Command {
 				return exit.Harness(h.Start(os.Getenv(process.MarkName)))
 			}
 			slog.SetDefault(slog.New(slog.NewTextHandler(os.Stderr, nil)))
-			if err := host.Main(cmd.Context()); err != nil {
-				return exit.Harness(err)
-			}
-			return nil
+			return exit.Harness(host.Main(cmd.Context()))
 		},
 	}
 }

@@ -118,10 +118,7 @@ func (f inventoryFlags) search(ctx context.Context, dir string, out io.Writer) e
 	if string(before) == string(after) {
 		return nil
 	}
-	if err := results.SaveBytes(filepath.Dir(f.register), filepath.Base(f.register), after); err != nil {
-		return exit.Harness(err)
-	}
-	return nil
+	return show.SaveBytes(f.register, after)
 }
 
 // readRegister returns nothing for a new register. --check needs an existing one: without the purposes

@@ -277,9 +277,9 @@ func (s sample) isRead(t *testing.T, dir string, want results.Status, gap string
 // isCompared checks that each format names the new failure, and that its run can be replayed.
 func (s sample) isCompared(t *testing.T, good, bad string) {
 	t.Helper()
-	for _, format := range compareFormats {
-		text := reads(t, 1, compareCommand(), good, bad, "--fail-on", "new", "--format", format.name)
-		contains(t, "compare as "+format.name, text, s.failure, choose(format.name == "json", "NEWLY BROKEN", "new_failures"))
+	for _, format := range []string{"terminal", "markdown", "json", "html"} {
+		text := reads(t, 1, compareCommand(), good, bad, "--fail-on", "new", "--format", format)
+		contains(t, "compare as "+format, text, s.failure, choose(format == "json", "NEWLY BROKEN", "new_failures"))
 	}
 	x, err := pair.Compare(good, bad)
 	failures := max(1, map[results.Kind]int{results.KindVersus: 2}[s.kind]) // everysec also loses the lock in a restart

@@ -69,10 +69,7 @@ func lintCommand() *cobra.Command {
 					}
 				}
 			}
-			if errs != nil {
-				return exit.Usage(errs)
-			}
-			return nil
+			return exit.Usage(errs)
 		},
 	}
 }

@@ -67,10 +67,7 @@ func nodeCommand() *cobra.Command {
 			}
 			defer machine.Close()
 			said := func(addr string) { fmt.Fprintln(cmd.OutOrStdout(), "listening on", addr) }
-			if err := remote.NewAgent(ctx, machine, token, results.Commit).Serve(ctx, listen, said); err != nil {
-				return exit.Harness(err)
-			}
-			return nil
+			return exit.Harness(remote.NewAgent(ctx, machine, token, results.Commit).Serve(ctx, listen, said))
 		},
 	}
 	cmd.Flags().StringVar(&listen, "listen", agentAddr, "the address to listen on; if other machines can reach it, you need an access token")

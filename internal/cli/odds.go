@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/odds"
+	"lockchaos/internal/report"
 )
 
 type oddsFlags struct {
@@ -101,7 +102,7 @@ func (f oddsFlags) answer(ctx context.Context, out io.Writer) error {
 	})
 	a := s.Answer()
 	if f.format == "json" {
-		err = a.JSON(out)
+		err = report.WriteJSON(out, a)
 	} else {
 		err = a.Document().Write(out, f.format, show.Columns(out))
 	}
@@ -114,8 +115,5 @@ func (f oddsFlags) answer(ctx context.Context, out io.Writer) error {
 	if filepath.Ext(f.plot) == ".html" {
 		return show.Save(nil, f.plot, a.Document(s.Plot()).HTML)
 	}
-	return show.Save(nil, f.plot, func(w io.Writer) error {
-		_, err := io.WriteString(w, s.Plot().SVG)
-		return err
-	})
+	return show.SaveBytes(f.plot, []byte(s.Plot().SVG))
 }

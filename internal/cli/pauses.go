@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -58,15 +57,11 @@ func (f pausesFlags) measure(ctx context.Context, out io.Writer) error {
 	all := pauses.Measure(timed, f.over)
 	took := time.Since(began)
 	after, limited := pauses.Throttled(os.DirFS("/"))
-	err := show.Save(nil, f.file, func(w io.Writer) error {
-		_, err := fmt.Fprintf(w, "# pauses of %s or more in %s\n", f.over, distribution.Text(took))
-		for _, d := range all {
-			_, werr := fmt.Fprintln(w, d)
-			err = errors.Join(err, werr)
-		}
-		return err
-	})
-	if err != nil {
+	text := fmt.Appendf(nil, "# pauses of %s or more in %s\n", f.over, distribution.Text(took))
+	for _, d := range all {
+		text = fmt.Appendln(text, d)
+	}
+	if err := show.SaveBytes(f.file, text); err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "%d pauses of %s or more in %s", len(all), f.over, distribution.Text(took))

@@ -295,9 +295,7 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 		if f.report != nil {
 			err = errors.Join(err, show.Render(f.report, show.RenderingOf(f.format), d, ""))
 		}
-		if left := batch.LeftOut(); len(left) > 0 {
-			fmt.Fprint(out, report.Wrapped(fmt.Sprintf("\nLeft out because they do not support --on %s: %s\n", batch.WorldName, strings.Join(left, ", ")), show.Columns(out)))
-		}
+		show.LeftOut(out, batch.WorldName, batch.LeftOut())
 	}
 	if err != nil {
 		return exit.Harness(err)

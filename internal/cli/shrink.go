@@ -109,16 +109,13 @@ func (s *shrinking) open(path string) (err error) {
 	} else if err = scenario.CheckFinding(k.Kind); err != nil {
 		err = fmt.Errorf("--finding: %w", err)
 	}
-	if err != nil {
-		return exit.Usage(err)
-	}
-	return nil
+	return exit.Usage(err)
 }
 
 // do runs the search, then saves and prints the result.
 func (s *shrinking) do(ctx context.Context) error {
-	_, live := show.Terminal(s.out)
-	progress := report.NewShrinking(s.out, live, s.k.Kind, s.saved.Scenario)
+	width, live := show.Terminal(s.out)
+	progress := report.NewShrinking(s.out, live, width, s.k.Kind, s.saved.Scenario)
 	s.progress.Store(progress)
 	s.k.Tried = progress.Tried
 	return s.end(s.k.Shrink(ctx, s.saved.Scenario))

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"lockchaos/checker"
-	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/document"
 	"lockchaos/workloads"
 )
@@ -65,7 +64,7 @@ func (v View) details(d *Digest) []document.Block {
 	for _, t := range d.Runs {
 		worlds = appendNew(worlds, "run "+WorldWords(t))
 	}
-	as := d.Assessments()
+	as := assessmentsOf(d.Runs)
 	checks := document.List{Items: document.Items(slices.Concat([]string{outcomes(as)}, worlds, evidence(as))...)}
 	return []document.Block{happened, document.Details{Summary: "What was run and checked", Blocks: []document.Block{checks}}}
 }
@@ -82,9 +81,9 @@ func (v View) tables(d *Digest) (all []document.Block) {
 	}
 	for _, kind := range kinds {
 		var guards []string
-		for _, r := range d.Rows {
-			if slices.ContainsFunc(questions[kind], func(q *Question) bool { return q.cell(r.Guard) != nil }) {
-				guards = appendNew(guards, r.Guard)
+		for _, c := range d.Cells {
+			if slices.ContainsFunc(questions[kind], func(q *Question) bool { return q.cell(c.Guard) != nil }) {
+				guards = appendNew(guards, c.Guard)
 			}
 		}
 		all = append(all, v.table(kind, guards, questions[kind]))
@@ -118,8 +117,7 @@ func (v View) table(workload string, guards []string, questions []*Question) doc
 			}
 		}
 		if t := q.Control; t != nil {
-			control := cell{[]*results.Assessment{t.Assessment}}
-			row.Cells[len(guards)] = v.cell(control.text(), t)
+			row.Cells[len(guards)] = v.cell(cellText(t.Assessment), t)
 		}
 		rows = append(rows, row)
 	}
@@ -195,7 +193,7 @@ func (v View) complaints(d *Digest) (all []document.Block) {
 		all = append(all, v.unexpected(t, len(d.Questions) == 1))
 	}
 	all = append(all, v.hint(more))
-	reasons, more := first(doubts(d.Assessments()), most, "doubt")
+	reasons, more := first(doubts(assessmentsOf(d.Runs)), most, "doubt")
 	for _, doubt := range reasons {
 		others := func(t *RunSummary) bool {
 			return t.Replaced || t.Trust == nil || !slices.Contains(t.Trust.Doubts, doubt)

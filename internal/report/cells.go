@@ -3,6 +3,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,14 +12,6 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/plural"
 )
-
-// row is the key of a row of the matrix.
-type row struct{ system, guard string }
-
-// cell gathers the trials of one scenario with one guard.
-type cell struct {
-	runs []*results.Assessment
-}
 
 // controlColumn is the column of the controls. A control is the same run without its faults.
 const controlColumn = "control"
@@ -34,66 +27,45 @@ func column(a *results.Assessment) string {
 	return strings.TrimPrefix(a.Scenario, a.System+"/")
 }
 
-// matrix groups runs into cells. Rows and columns are in the order of their first run.
-type matrix struct {
-	rows    []row
-	columns []string
-	cells   map[row]map[string]*cell
-}
-
-func newMatrix(as []*results.Assessment) *matrix {
-	m := &matrix{cells: map[row]map[string]*cell{}}
-	mixed := slices.ContainsFunc(as, func(a *results.Assessment) bool { return a.World != as[0].World })
-	for _, a := range as {
-		r, c := row{a.System, a.Guard}, column(a)
+// cellsOf groups runs into cells. Locks, guards and columns are in the order of their first run.
+func cellsOf(runs []*RunSummary) (all []*Cell) {
+	mixed := slices.ContainsFunc(runs, func(t *RunSummary) bool { return t.World != runs[0].World })
+	var systems, rows []string
+	columns := []string{controlColumn, baseline} // the controls come first, because all other results depend on them
+	cells := map[[3]string]*Cell{}
+	for _, t := range runs {
+		c := &Cell{System: t.System, Guard: t.Guard, Column: column(t.Assessment)}
 		if mixed { // the rate of a cell must not mix worlds
-			r.system += " on " + a.World
+			c.System += " on " + t.World
 		}
-		if m.cells[r] == nil {
-			m.cells[r] = map[string]*cell{}
-			m.rows = append(m.rows, r)
+		key := [3]string{c.System, c.Guard, c.Column}
+		if cells[key] == nil {
+			cells[key], all = c, append(all, c)
+			systems, rows, columns = appendNew(systems, c.System), appendNew(rows, c.row()), appendNew(columns, c.Column)
 		}
-		if m.cells[r][c] == nil {
-			m.cells[r][c] = &cell{}
-		}
-		if !slices.Contains(m.columns, c) {
-			m.columns = append(m.columns, c)
-		}
-		m.cells[r][c].runs = append(m.cells[r][c].runs, a)
+		cells[key].Runs = append(cells[key].Runs, t)
 	}
-	systems := []string{}
-	for _, r := range m.rows {
-		if !slices.Contains(systems, r.system) {
-			systems = append(systems, r.system)
-		}
+	slices.SortStableFunc(all, func(a, b *Cell) int {
+		return cmp.Or(slices.Index(systems, a.System)-slices.Index(systems, b.System),
+			slices.Index(rows, a.row())-slices.Index(rows, b.row()),
+			slices.Index(columns, a.Column)-slices.Index(columns, b.Column))
+	})
+	for _, c := range all {
+		c.sumUp()
 	}
-	slices.SortStableFunc(m.rows, func(a, b row) int {
-		return slices.Index(systems, a.system) - slices.Index(systems, b.system)
-	})
-	// The controls come first, because all other results depend on them.
-	slices.SortStableFunc(m.columns, func(a, b string) int {
-		return rank(a) - rank(b)
-	})
-	return m
+	return all
 }
 
-func rank(column string) int {
-	switch column {
-	case controlColumn:
-		return 0
-	case baseline:
-		return 1
-	}
-	return 2
-}
+// row names the lock and the guard of a cell.
+func (c *Cell) row() string { return c.System + " × " + c.Guard }
 
-// text returns the text of the cell: the worst outcome, the number of violations and, if there are
+// cellText returns the text of a cell: the worst outcome, the number of violations and, if there are
 // several trials, the number of violated ones. "+n" counts violated tries that the machine
 // disturbed. "!" marks an unexpected result, "?" an untrusted one.
-func (c *cell) text() string {
+func cellText(runs ...*results.Assessment) string {
 	var violations, violated, more, unclear, failed int
 	expected := true
-	for _, a := range c.runs {
+	for _, a := range runs {
 		expected = expected && a.AsExpected
 		switch {
 		case a.Verdict == nil || a.Error != "":
@@ -109,7 +81,7 @@ func (c *cell) text() string {
 			unclear++
 		}
 	}
-	of := len(results.NotReplaced(c.runs))
+	of := len(results.NotReplaced(runs))
 	share := func(n int) string {
 		if of == 1 && more == 0 {
 			return ""
@@ -127,13 +99,13 @@ func (c *cell) text() string {
 		s = "error" + share(failed)
 	case unclear > 0 || of == 0:
 		s = "inconclusive" + share(unclear)
-	case slices.ContainsFunc(c.runs, func(a *results.Assessment) bool { return wedged(a) != "" }):
+	case slices.ContainsFunc(runs, wedged):
 		s = "BROKEN"
 	}
 	if !expected {
 		s += " !"
 	}
-	if slices.ContainsFunc(c.runs, func(a *results.Assessment) bool { return a.Doubted() }) {
+	if slices.ContainsFunc(runs, func(a *results.Assessment) bool { return a.Doubted() }) {
 		s += " ?"
 	}
 	return s

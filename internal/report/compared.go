@@ -16,13 +16,9 @@ import (
 func (d *Digest) locks() (all []string) {
 	var systems []string
 	runs := map[string][]*RunSummary{}
-	for _, r := range d.Rows {
-		systems = appendNew(systems, r.System)
-		for _, c := range r.Cells {
-			if c != nil {
-				runs[r.System] = append(runs[r.System], c.Runs...)
-			}
-		}
+	for _, c := range d.Cells {
+		systems = appendNew(systems, c.System)
+		runs[c.System] = append(runs[c.System], c.Runs...)
 	}
 	for _, system := range systems {
 		library, topology, basis := reach(runs[system])

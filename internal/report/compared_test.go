@@ -77,7 +77,7 @@ func TestNoFault(t *testing.T) {
 	if got, want := d.expected(), "0 of 6 runs on local servers ended as with a correct lock; 3 do not show what a fault does, because the lock fails without one, too"; got != want {
 		t.Errorf("%q, expected %q", got, want)
 	}
-	if got := doubts(d.Assessments()); len(got) != 1 {
+	if got := doubts(assessmentsOf(d.Runs)); len(got) != 1 {
 		t.Errorf("%d doubts: %q", len(got), got)
 	}
 }

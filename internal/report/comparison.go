@@ -226,18 +226,13 @@ func Changes(a, b *Digest) []*Change {
 		namesA[one[0]], namesB[other[0]] = both, both
 	}
 	take := func(d *Digest, names map[string]string, put func(*Change, *Cell)) {
-		for _, r := range d.Rows {
-			for _, c := range r.Cells {
-				if c == nil {
-					continue
-				}
-				k := key{cmp.Or(names[c.System], c.System), c.Guard, c.Column}
-				if by[k] == nil {
-					by[k] = &Change{System: k.system, Guard: c.Guard, Column: c.Column, P: 1}
-					all = append(all, by[k])
-				}
-				put(by[k], c)
+		for _, c := range d.Cells {
+			k := key{cmp.Or(names[c.System], c.System), c.Guard, c.Column}
+			if by[k] == nil {
+				by[k] = &Change{System: k.system, Guard: c.Guard, Column: c.Column, P: 1}
+				all = append(all, by[k])
 			}
+			put(by[k], c)
 		}
 	}
 	take(a, namesA, func(x *Change, c *Cell) { x.A = c })
@@ -286,10 +281,9 @@ func (d *Digest) systemsByLock() map[[2]string]string {
 // without returns the lock systems of d that are not in another digest.
 func (d *Digest) without(other *Digest) []string {
 	var names []string
-	for _, r := range d.Rows {
-		same := func(x Row) bool { return x.System == r.System }
-		if !slices.Contains(names, r.System) && !slices.ContainsFunc(other.Rows, same) {
-			names = append(names, r.System)
+	for _, c := range d.Cells {
+		if !slices.ContainsFunc(other.Cells, func(x *Cell) bool { return x.System == c.System }) {
+			names = appendNew(names, c.System)
 		}
 	}
 	return names

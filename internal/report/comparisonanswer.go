@@ -9,14 +9,16 @@ import (
 	"lockchaos/internal/text/prose"
 )
 
-// Terminal writes the differences for a terminal.
-func (x *Comparison) Terminal(w io.Writer) error { return x.answer().Terminal(w, document.Screen, 0) }
-
-// Markdown writes the differences for a pull-request comment.
-func (x *Comparison) Markdown(w io.Writer) error { return x.answer().Markdown(w, document.Comment) }
-
-// HTML writes the differences as a page.
-func (x *Comparison) HTML(w io.Writer) error { return x.answer().HTML(w) }
+// Write writes the differences in the format terminal, markdown, json or html. Markdown fits a pull-request comment.
+func (x *Comparison) Write(w io.Writer, format string) error {
+	switch format {
+	case "json":
+		return WriteJSON(w, x.json())
+	case "markdown":
+		format = "comment"
+	}
+	return x.answer().Write(w, format, 0)
+}
 
 // answer has all that compare says.
 func (x *Comparison) answer() document.Document {

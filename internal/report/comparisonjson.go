@@ -1,7 +1,6 @@
 package report
 
 import (
-	"io"
 	"slices"
 
 	"lockchaos/internal/engine/results"
@@ -52,9 +51,7 @@ type jsonSide struct {
 	Found      []string   `json:"found"`
 }
 
-// JSON writes all cells as JSON, the changed ones first.
-func (x *Comparison) JSON(w io.Writer) error { return writeJSON(w, x.json()) }
-
+// json has all cells, the changed ones first.
 func (x *Comparison) json() jsonComparison {
 	side := func(c *Cell) *jsonSide {
 		if c == nil {

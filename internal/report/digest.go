@@ -23,7 +23,7 @@ type Digest struct {
 	// Missing describes planned shards or runs that do not exist. It is "" if there are none.
 	Missing   string
 	Questions []*Question
-	Rows      []Row
+	Cells     []*Cell
 	Runs      []*RunSummary
 	// Result is the result that the runs belong to, or nil. See PartOf.
 	Result *results.Result
@@ -49,12 +49,6 @@ type Question struct {
 	system, workload string
 }
 
-// Row is one row of the matrix. A cell is nil if it has no run.
-type Row struct {
-	System, Guard string
-	Cells         []*Cell
-}
-
 // Cell gathers the trials of one scenario with one guard.
 type Cell struct {
 	System string
@@ -71,7 +65,6 @@ type Cell struct {
 	Unclear   int
 	Disturbed int
 	Anyway    int
-	Answer    string // the outcome in words, and the component to blame
 	Runs      []*RunSummary
 	// Shown is the most important run. Reports show its details.
 	Shown *RunSummary
@@ -128,13 +121,10 @@ func sortRuns(runs []*results.Saved) []*results.Saved {
 // NewDigest makes a digest of runs. It keeps the order of their scenarios.
 func NewDigest(runs []*results.Saved) *Digest {
 	d := &Digest{}
-	runs = sortRuns(runs)
-	summaries := map[*results.Assessment]*RunSummary{}
-	var as []*results.Assessment
-	for _, s := range runs {
-		t := NewRunSummary(s)
-		summaries[s.Assessment], as, d.Runs = t, append(as, s.Assessment), append(d.Runs, t)
+	for _, s := range sortRuns(runs) {
+		d.Runs = append(d.Runs, NewRunSummary(s))
 	}
+	as := assessmentsOf(d.Runs)
 	d.Headline = outcomes(as)
 	if d.Missing = missing(as); d.Missing != "" {
 		d.Headline += "; " + d.Missing
@@ -143,38 +133,26 @@ func NewDigest(runs []*results.Saved) *Digest {
 		d.Headline = strings.TrimSuffix(s.Answer, ".")
 	}
 	d.Headline = cmp.Or(d.Incident(), d.Headline)
-	m := newMatrix(as)
-	for _, r := range m.rows {
-		row := Row{System: r.system, Guard: r.guard}
-		for _, c := range m.columns {
-			var cell *Cell
-			if x := m.cells[r][c]; x != nil {
-				cell = newCell(x, r, c, summaries)
-			}
-			row.Cells = append(row.Cells, cell)
-		}
-		d.Rows = append(d.Rows, row)
-	}
+	d.Cells = cellsOf(d.Runs)
 	d.groupQuestions()
 	return d
 }
 
-func newCell(x *cell, r row, column string, told map[*results.Assessment]*RunSummary) *Cell {
-	c := &Cell{System: r.system, Guard: r.guard, Column: column, Text: x.text()}
+// sumUp fills a cell from its runs.
+func (c *Cell) sumUp() {
+	c.Text = cellText(assessmentsOf(c.Runs)...)
 	violated, safe := 0, 0
-	for _, a := range x.runs {
-		t := told[a]
-		c.Runs = append(c.Runs, t)
-		c.Unexpected = c.Unexpected || !a.AsExpected
-		if a.Disturbed() {
+	for _, t := range c.Runs {
+		c.Unexpected = c.Unexpected || !t.AsExpected
+		if t.Disturbed() {
 			c.Disturbed++
 			if t.Mark == string(checker.Violated) {
 				c.Anyway++
 			}
 		}
 		switch {
-		case a.Replaced:
-		case a.Disturbed():
+		case t.Replaced:
+		case t.Disturbed():
 			c.Unclear++
 		case t.Mark == string(checker.Violated):
 			violated++
@@ -187,8 +165,6 @@ func newCell(x *cell, r row, column string, told map[*results.Assessment]*RunSum
 	c.Rate = stats.NewRate(violated, violated+safe)
 	c.Shown = slices.MinFunc(c.Runs, func(a, b *RunSummary) int { return a.urgency() - b.urgency() })
 	c.Mark = c.Shown.Mark
-	c.Answer = c.answer()
-	return c
 }
 
 // urgency returns the sort key of a run. The most important run has the lowest one.
@@ -276,10 +252,6 @@ func NewRunSummary(s *results.Saved) *RunSummary {
 	return t
 }
 
-// LockBug describes the first unexpected finding that blames the user's lock (--lock). It returns ""
-// if there is none, or if Story already begins with that finding.
-func (t *RunSummary) LockBug() string { return lockBug(t.Assessment) }
-
 // Trouble names the problem of a run without damage: extra or missing work, or a lock that nobody
 // can get any more. It returns "" if there is no problem, or if there was damage.
 func (t *RunSummary) Trouble() string {
@@ -302,7 +274,7 @@ func (t *RunSummary) Trouble() string {
 // wedged reports whether the lock became free but nobody could get it any more. The data is safe
 // then, but the lock is broken.
 func (t *RunSummary) wedged() bool {
-	return t.Mark == string(checker.Safe) && wedged(t.Assessment) != ""
+	return t.Mark == string(checker.Safe) && wedged(t.Assessment)
 }
 
 // troubled counts the runs of a cell for which Trouble is not "".
@@ -356,10 +328,10 @@ func (t *RunSummary) Held() string {
 	return "The lock failed, but the guard at the resource prevented damage: "
 }
 
-// Assessments returns the assessments of all runs.
-func (d *Digest) Assessments() []*results.Assessment {
-	as := make([]*results.Assessment, len(d.Runs))
-	for i, t := range d.Runs {
+// assessmentsOf returns the assessments of all runs.
+func assessmentsOf(runs []*RunSummary) []*results.Assessment {
+	as := make([]*results.Assessment, len(runs))
+	for i, t := range runs {
 		as[i] = t.Assessment
 	}
 	return as

@@ -89,7 +89,7 @@ func knownFaults(as []*results.Assessment) string {
 // counted returns the runs that count: all except replaced tries. With --lock, it also leaves out
 // the canary, which keeps its own lock.
 func (d *Digest) counted() []*results.Assessment {
-	as := results.NotReplaced(d.Assessments())
+	as := results.NotReplaced(assessmentsOf(d.Runs))
 	if d.replaced() {
 		as = slices.DeleteFunc(as, func(a *results.Assessment) bool { return a.Lock == "" })
 	}
@@ -143,7 +143,7 @@ func outcomes(as []*results.Assessment) string {
 		case a.Replaced:
 		case a.Verdict == nil || a.Error != "":
 			failed++
-		case wedged(a) != "":
+		case wedged(a):
 			by[checker.Violated]++
 		default:
 			by[a.Verdict.Outcome]++

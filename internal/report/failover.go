@@ -32,7 +32,7 @@ func (d *Digest) failovers() document.List {
 
 // failsOver reports whether the scenario of a run with --lock replaces the master.
 func (t *RunSummary) failsOver() bool {
-	return t.Lock != "" && slices.ContainsFunc(t.options().Faults, func(f struct{ Fault string }) bool {
+	return t.Lock != "" && slices.ContainsFunc(t.Options().Faults, func(f struct{ Fault string }) bool {
 		kind, _ := faults.Find(f.Fault)
 		return slices.Contains(kind.Effects, history.ReplacesMaster)
 	})

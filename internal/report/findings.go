@@ -15,18 +15,9 @@ import (
 
 // This file has the words for the findings of a run.
 
-// wedged describes a lock that became free but that nobody could get any more. It returns "" for
-// any other lock.
-func wedged(a *results.Assessment) string {
-	if a.Verdict == nil {
-		return ""
-	}
-	for _, f := range a.Verdict.Findings {
-		if f.ID == checker.Wedge {
-			return fmt.Sprintf("%s, guard %s: %s", a.Scenario, a.Guard, f.Words)
-		}
-	}
-	return ""
+// wedged reports whether the lock became free, but nobody could get it any more.
+func wedged(a *results.Assessment) bool {
+	return a.Verdict != nil && slices.ContainsFunc(a.Verdict.Findings, func(f checker.Finding) bool { return f.ID == checker.Wedge })
 }
 
 // kinds lists the findings that decide the outcome, by kind and with their number.
@@ -75,21 +66,21 @@ func blameText(v *checker.Verdict) string {
 	return "blame: " + strings.Join(names, ", ")
 }
 
-// lockBug describes the first error of the user's lock (--lock) that a correct lock never makes. It
+// LockBug describes the first error of the user's lock (--lock) that a correct lock never makes. It
 // returns "" if there is none, or if the story of the run begins with it.
-func lockBug(a *results.Assessment) string {
-	if a.Lock == "" || a.Verdict == nil {
+func (t *RunSummary) LockBug() string {
+	if t.Lock == "" || t.Verdict == nil {
 		return ""
 	}
-	main := a.Verdict.MainFinding()
-	for i, f := range a.Verdict.Findings {
+	main := t.Verdict.MainFinding()
+	for i, f := range t.Verdict.Findings {
 		odd := func(d scenario.Difference) bool {
 			return d.Kind == scenario.Safety && strings.HasPrefix(d.Text, f.ID+" was found")
 		}
-		if !f.LibraryFault() || !slices.ContainsFunc(a.Differences, odd) {
+		if !f.LibraryFault() || !slices.ContainsFunc(t.Differences, odd) {
 			continue
 		}
-		if main >= 0 && (i == main || a.Verdict.Findings[main].Follows == i+1) {
+		if main >= 0 && (i == main || t.Verdict.Findings[main].Follows == i+1) {
 			return ""
 		}
 		words, _, _ := strings.Cut(f.Words, ". ")

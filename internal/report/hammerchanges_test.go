@@ -44,7 +44,7 @@ func TestTwoHammers(t *testing.T) {
 	} {
 		x := CompareChecks(c.a, c.b)
 		var said strings.Builder
-		if err := x.Terminal(&said); err != nil || x.ExitCode() != c.code || !strings.Contains(said.String(), c.says) {
+		if err := x.Write(&said, "terminal"); err != nil || x.ExitCode() != c.code || !strings.Contains(said.String(), c.says) {
 			t.Errorf("%s: exit code %d, expected %d and %q (%v):\n%s", name, x.ExitCode(), c.code, c.says, err, &said)
 		}
 	}

@@ -53,7 +53,7 @@ func JSON(w io.Writer, d *Digest) error {
 	r := newJSONReport(d.Headline)
 	r.add(d)
 	r.Result = d.Result
-	return writeJSON(w, r)
+	return WriteJSON(w, r)
 }
 
 func newJSONReport(headline string) *jsonReport {
@@ -61,19 +61,16 @@ func newJSONReport(headline string) *jsonReport {
 }
 
 func (r *jsonReport) add(d *Digest) {
-	for _, row := range d.Rows {
-		for _, c := range row.Cells {
-			if c != nil {
-				r.Cells = append(r.Cells, jsonCell{c.System, c.Guard, c.Column, c.Mark, c.Answer, c.Rate, c.Unclear, c.Disturbed, c.Anyway, !c.Unexpected})
-			}
-		}
+	for _, c := range d.Cells {
+		r.Cells = append(r.Cells, jsonCell{c.System, c.Guard, c.Column, c.Mark, c.answer(), c.Rate, c.Unclear, c.Disturbed, c.Anyway, !c.Unexpected})
 	}
 	for _, t := range d.Runs {
 		r.Runs = append(r.Runs, jsonRun{t.Assessment, t.Manifest})
 	}
 }
 
-func writeJSON(w io.Writer, v any) error {
+// WriteJSON writes a value as indented JSON that is harmless for a terminal.
+func WriteJSON(w io.Writer, v any) error {
 	b, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		return err

@@ -2,18 +2,16 @@ package report
 
 import (
 	"fmt"
-	"slices"
 
 	"lockchaos/checker"
 )
 
 // outage returns the long outage of a run, or nil. A wedge has its own story.
 func (t *RunSummary) outage() *checker.Outage {
-	v := t.Verdict
-	if v == nil || t.Replaced || slices.ContainsFunc(v.Findings, func(f checker.Finding) bool { return f.ID == checker.Wedge }) {
+	if t.Verdict == nil || t.Replaced || wedged(t.Assessment) {
 		return nil
 	}
-	return v.Outage
+	return t.Verdict.Outage
 }
 
 // outageSentence returns the end of what happened in a run, or "".

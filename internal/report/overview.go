@@ -156,5 +156,5 @@ func (o Overview) JSON(w io.Writer) error {
 		}
 	}
 	r.Result = o.Result
-	return writeJSON(w, r)
+	return WriteJSON(w, r)
 }

@@ -73,7 +73,7 @@ func TestSchemasOfParts(t *testing.T) {
 	x := &Comparison{}
 	x.AddPart("comparison locks", CompareChecks(withChecks("x:passed"), interrupted(withChecks("x:failed"))))
 	var whole, changes bytes.Buffer
-	if (Overview{Result: r}).JSON(&whole) != nil || x.JSON(&changes) != nil {
+	if (Overview{Result: r}).JSON(&whole) != nil || x.Write(&changes, "json") != nil {
 		t.Fatal("no JSON")
 	}
 	for name, text := range map[string][]byte{"report.schema.json": whole.Bytes(), "compare.schema.json": changes.Bytes()} {

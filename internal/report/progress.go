@@ -13,57 +13,78 @@ import (
 	"lockchaos/internal/text/clean"
 )
 
-// meter shows the progress of a command. On a terminal it redraws one line. Otherwise it writes a
-// new line every 30 seconds.
-type meter struct {
-	w            io.Writer
-	live         bool
-	width        int
-	total        int
-	minInterval  time.Duration // minimum time between two lines
-	began, shown time.Time
-	left         func() time.Duration // the remaining time; nil if the number of runs tells it
+// Status shows the progress of a command. On a terminal it redraws one line. Otherwise it writes a new line now and then.
+type Status struct {
+	w     io.Writer
+	live  bool
+	width int
+	pace  time.Duration // the least time between two lines
+	shown time.Time
 }
 
-// newMeter returns a meter. pace is the minimum time between two redraws on a terminal.
-func newMeter(w io.Writer, live bool, width, total int, pace time.Duration) *meter {
-	m := &meter{w: w, live: live, width: width, total: total, minInterval: pace, began: time.Now()}
-	if !live {
-		m.minInterval, m.shown = 30*time.Second, m.began
-	}
-	return m
+// NewStatus returns a Status. live is set if w is a terminal of this width.
+func NewStatus(w io.Writer, live bool, width int) *Status {
+	return newStatus(w, live, width, 100*time.Millisecond, 10*time.Second)
 }
+
+func newStatus(w io.Writer, live bool, width int, livePace, logPace time.Duration) *Status {
+	if live {
+		return &Status{w: w, live: true, width: width, pace: livePace}
+	}
+	return &Status{w: w, width: width, pace: logPace, shown: time.Now()}
+}
+
+// Show calls line and shows its result, if it is time for that.
+func (s *Status) Show(line func() string) {
+	if time.Since(s.shown) < s.pace {
+		return
+	}
+	s.shown = time.Now()
+	if !s.live {
+		fmt.Fprintln(s.w, line())
+		return
+	}
+	text := []rune(clean.Text(line()))
+	if len(text) >= s.width {
+		text = append(text[:max(0, s.width-2)], '…')
+	}
+	redraw(s.w, string(text))
+}
+
+// Clear removes the line from a terminal.
+func (s *Status) Clear() {
+	if s.live {
+		redraw(s.w, "")
+	}
+}
+
+// meter is the Status of a known number of runs.
+type meter struct {
+	*Status
+	total int
+	began time.Time
+	left  func() time.Duration // the remaining time; nil if the number of runs tells it
+}
+
+// meterPace is the time between two lines of a meter in a log.
+const meterPace = 30 * time.Second
 
 // show shows the number of finished runs and the remaining time. On a terminal, it appends the text
 // in the parameter more.
 func (m *meter) show(done int, more string) {
-	if time.Since(m.shown) < m.minInterval {
-		return
-	}
-	m.shown = time.Now()
-	line := fmt.Sprintf("%d of %d done", done, m.total)
-	if m.left != nil {
-		line += fmt.Sprintf(", about %s left", m.left().Round(time.Second))
-	} else if done > 0 {
-		left := time.Since(m.began) * time.Duration(m.total-done) / time.Duration(done)
-		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
-	}
-	if !m.live {
-		fmt.Fprintln(m.w, line)
-		return
-	}
-	line = clean.Text(line + more)
-	if r := []rune(line); len(r) > m.width-1 {
-		line = string(r[:max(0, m.width-2)]) + "…"
-	}
-	redraw(m.w, line)
-}
-
-// Clear removes the live line.
-func (m *meter) Clear() {
-	if m.live {
-		redraw(m.w, "")
-	}
+	m.Show(func() string {
+		line := fmt.Sprintf("%d of %d done", done, m.total)
+		if m.left != nil {
+			line += fmt.Sprintf(", about %s left", m.left().Round(time.Second))
+		} else if done > 0 {
+			left := time.Since(m.began) * time.Duration(m.total-done) / time.Duration(done)
+			line += fmt.Sprintf(", about %s left", left.Round(time.Second))
+		}
+		if m.live {
+			line += more
+		}
+		return line
+	})
 }
 
 // Progress shows the progress of a batch. If verbose is set, it prints a line for each run.
@@ -80,7 +101,7 @@ type Progress struct {
 // NewProgress returns a Progress that writes to w. live is set if w is a terminal. width is its
 // width.
 func NewProgress(w io.Writer, live bool, width int, verbose bool) *Progress {
-	return &Progress{meter: newMeter(w, live && !verbose, width, 0, 0), verbose: verbose}
+	return &Progress{meter: &meter{Status: newStatus(w, live && !verbose, width, 0, meterPace), began: time.Now()}, verbose: verbose}
 }
 
 // Estimate sets the source of the remaining time, for runs of very different lengths.
@@ -135,9 +156,8 @@ func (p *Progress) Finished(a *results.Assessment, took time.Duration) {
 	case a.Replaced:
 		verdict = "disturbed by the machine: repeated"
 	}
-	c := cell{[]*results.Assessment{a}}
 	fmt.Fprintln(p.w, strings.TrimRight(fmt.Sprintf("%3d/%d  %-*s %-14s %5.1fs  %s", p.done, p.total, min(60, p.width-35), clean.Text(a.String()),
-		strings.TrimSuffix(c.text(), " !"), took.Seconds(), verdict), " "))
+		strings.TrimSuffix(cellText(a), " !"), took.Seconds(), verdict), " "))
 }
 
 // Dropped records that a run was interrupted.
@@ -180,7 +200,7 @@ type SweepProgress struct{ *meter }
 // NewSweepProgress writes the number of runs to w and returns a SweepProgress.
 func NewSweepProgress(w io.Writer, live bool, width, total int) SweepProgress {
 	fmt.Fprintf(w, "%s in the simulation\n", count(total, "run"))
-	return SweepProgress{newMeter(w, live, width, total, 100*time.Millisecond)}
+	return SweepProgress{&meter{Status: newStatus(w, live, width, 100*time.Millisecond, meterPace), total: total, began: time.Now()}}
 }
 
 // Done reports the number of finished runs.
@@ -189,19 +209,17 @@ func (p SweepProgress) Done(runs int) { p.show(runs, "") }
 // Shrinking shows the progress of the search for a smaller schedule. On a terminal it redraws one
 // line. Otherwise it writes a line when faults or hosts were removed, or after maxSilentRuns runs.
 type Shrinking struct {
-	w      io.Writer
-	live   bool
+	*Status
 	faults int // the number of faults at the start
 
-	left, hosts int       // the number of faults and of hosts in the last line
-	runs        int       // the number of runs in the last line
-	drawn       time.Time // when the live line was last drawn
+	left, hosts int // the number of faults and of hosts in the last line
+	runs        int // the number of runs in the last line
 }
 
 // NewShrinking returns a Shrinking for a search that starts with s. kind is the finding to keep.
-func NewShrinking(w io.Writer, live bool, kind string, s *scenario.Scenario) *Shrinking {
+func NewShrinking(w io.Writer, live bool, width int, kind string, s *scenario.Scenario) *Shrinking {
 	fmt.Fprintf(w, "shrinking a run with %s and %s that shows %s\n", count(len(s.Faults), "fault"), count(s.Hosts, "worker"), clean.Text(kind))
-	return &Shrinking{w: w, live: live, faults: len(s.Faults), left: len(s.Faults), hosts: s.Hosts}
+	return &Shrinking{Status: NewStatus(w, live, width), faults: len(s.Faults), left: len(s.Faults), hosts: s.Hosts}
 }
 
 // maxSilentRuns is the number of runs after which a new line is written in any case.
@@ -211,10 +229,7 @@ const maxSilentRuns = 100
 func (s *Shrinking) Tried(runs int, best *scenario.Scenario) {
 	line := fmt.Sprintf("%d of %d faults and %s left after %s", len(best.Faults), s.faults, count(best.Hosts, "worker"), count(runs, "run"))
 	if s.live {
-		if time.Since(s.drawn) > 100*time.Millisecond {
-			s.drawn = time.Now()
-			redraw(s.w, line)
-		}
+		s.Show(func() string { return line })
 		return
 	}
 	if len(best.Faults) == s.left && best.Hosts == s.hosts && runs-s.runs < maxSilentRuns {
@@ -224,49 +239,10 @@ func (s *Shrinking) Tried(runs int, best *scenario.Scenario) {
 	fmt.Fprintln(s.w, line)
 }
 
-// Clear removes the live line.
-func (s *Shrinking) Clear() {
-	if s.live {
-		redraw(s.w, "")
-	}
-}
-
 // redraw replaces the last line of a terminal.
 func redraw(w io.Writer, line string) {
 	if s, ok := w.(*clean.Screen); ok {
 		w = s.To
 	}
-	fmt.Fprint(w, "\r\x1b[K"+clean.Text(line))
-}
-
-// Status shows the progress of a search. On a terminal it redraws one line. Otherwise it writes a line
-// every ten seconds.
-type Status struct {
-	w     io.Writer
-	live  bool
-	width int
-	shown time.Time
-}
-
-// NewStatus returns a Status. live is set if w is a terminal of this width.
-func NewStatus(w io.Writer, live bool, width int) *Status { return &Status{w, live, width, time.Now()} }
-
-// Show calls line and shows its result, if it is time for that.
-func (s *Status) Show(line func() string) {
-	switch since := time.Since(s.shown); {
-	case s.live && since > 100*time.Millisecond:
-		redraw(s.w, clean.Line(line(), s.width-2))
-	case since > 10*time.Second:
-		fmt.Fprintln(s.w, line())
-	default:
-		return
-	}
-	s.shown = time.Now()
-}
-
-// Clear removes the line from a terminal.
-func (s *Status) Clear() {
-	if s.live {
-		redraw(s.w, "")
-	}
+	fmt.Fprint(w, "\r\x1b[K"+line)
 }

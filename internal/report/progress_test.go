@@ -15,7 +15,7 @@ func TestShrinking(t *testing.T) {
 	}
 	tell := func(live bool) string {
 		var out bytes.Buffer
-		s := NewShrinking(&out, live, "lost-update", with(22, 5))
+		s := NewShrinking(&out, live, 80, "lost-update", with(22, 5))
 		s.Tried(10, with(22, 5)) // this writes no line, because nothing was removed
 		s.Tried(12, with(11, 5))
 		s.Tried(13, with(11, 5))

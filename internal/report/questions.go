@@ -21,26 +21,21 @@ func guardLabel(guard string) string {
 // groupQuestions fills d.Questions: it groups the cells by scenario.
 func (d *Digest) groupQuestions() {
 	by := map[string]*Question{}
-	for i := range d.Rows {
-		for _, c := range d.Rows[i].Cells {
-			if c == nil {
-				continue
+	for _, c := range d.Cells {
+		for _, t := range c.Runs { // one control cell may have runs of several scenarios
+			key := t.World + " " + t.Scenario
+			q := by[key]
+			if q == nil {
+				o := t.Options()
+				q = &Question{Name: t.Scenario + strings.TrimPrefix(c.System, t.System), About: o.About, system: t.System, workload: o.Workload.Kind}
+				by[key] = q
+				d.Questions = append(d.Questions, q)
 			}
-			for _, t := range c.Runs { // one control cell may have runs of several scenarios
-				key := t.World + " " + t.Scenario
-				q := by[key]
-				if q == nil {
-					about, _, _ := t.Options()
-					q = &Question{Name: t.Scenario + strings.TrimPrefix(c.System, t.System), About: about, system: t.System, workload: t.options().Workload.Kind}
-					by[key] = q
-					d.Questions = append(d.Questions, q)
-				}
-				switch {
-				case c.Column == controlColumn:
-					q.control(t)
-				case !slices.Contains(q.Cells, c):
-					q.Cells = append(q.Cells, c)
-				}
+			switch {
+			case c.Column == controlColumn:
+				q.control(t)
+			case !slices.Contains(q.Cells, c):
+				q.Cells = append(q.Cells, c)
 			}
 		}
 	}
@@ -71,24 +66,31 @@ func (q *Question) control(t *RunSummary) {
 	}
 }
 
-// options holds the options from the manifest that a report needs.
-type options struct {
-	About string `json:"about"`
-	Lock  struct {
-		TTL string `json:"ttl"`
-	} `json:"lock"`
-	Workload struct {
-		Discipline string `json:"discipline"`
-	} `json:"workload"`
+// savedLock is the lock in the options of a manifest, of a scenario or of a search.
+type savedLock struct {
+	System            string
+	Command           []string
+	Nodes             any
+	TTL               any // a search has a number
+	Replica           bool
+	Settings, Options map[string]any
 }
 
-// Options returns the options of the scenario that a report needs. A missing option is "".
-func (t *RunSummary) Options() (about, ttl, discipline string) {
-	var o options
-	if t.Manifest == nil || json.Unmarshal(t.Manifest.Options, &o) != nil {
-		return "", "", ""
+// Options has the options of a manifest that a report needs.
+type Options struct {
+	About    string
+	Lock     savedLock
+	Subject  *savedLock // in place of Lock, for a search
+	Faults   []struct{ Fault string }
+	Workload struct{ Kind, Discipline string }
+}
+
+// Options returns the options of a run. A missing option is empty.
+func (t *RunSummary) Options() (o Options) {
+	if t.Manifest != nil {
+		_ = json.Unmarshal(t.Manifest.Options, &o) // the report then has the name of the lock alone
 	}
-	return o.About, o.Lock.TTL, o.Workload.Discipline
+	return o
 }
 
 // WorldWords describes where a run took place.

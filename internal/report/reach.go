@@ -15,12 +15,12 @@ import (
 
 // Library names the library of a run, its version and its form. It returns "" for another lock.
 func (t *RunSummary) Library() string {
-	return scenario.Lock{Command: t.options().Lock.Command}.Title()
+	return scenario.Lock{Command: t.Options().Lock.Command}.Title()
 }
 
 // topology names the lock servers of a run, such as "five nodes". It returns "" if they are unknown.
 func (t *RunSummary) topology() string {
-	o := t.options()
+	o := t.Options()
 	sys, err := locks.Find(o.Lock.System)
 	switch {
 	case o.Lock.Nodes != nil:

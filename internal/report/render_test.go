@@ -75,9 +75,9 @@ func digestOf(as ...*results.Assessment) *Digest {
 func formats() map[string]func(io.Writer, *Digest) error {
 	return map[string]func(io.Writer, *Digest) error{
 		"markdown": inMarkdown, "comment": asComment, "junit": JUnit, "json": JSON, "terminal": verbosely, "brief": briefly,
-		"compare":           func(w io.Writer, d *Digest) error { return NewComparison(d, withoutResult(d)).Terminal(w) },
-		"compare, markdown": func(w io.Writer, d *Digest) error { return NewComparison(d, withoutResult(d)).Markdown(w) },
-		"compare, json":     func(w io.Writer, d *Digest) error { return NewComparison(d, withoutResult(d)).JSON(w) },
+		"compare":           func(w io.Writer, d *Digest) error { return NewComparison(d, withoutResult(d)).Write(w, "terminal") },
+		"compare, markdown": func(w io.Writer, d *Digest) error { return NewComparison(d, withoutResult(d)).Write(w, "markdown") },
+		"compare, json":     func(w io.Writer, d *Digest) error { return NewComparison(d, withoutResult(d)).Write(w, "json") },
 	}
 }
 
@@ -98,12 +98,12 @@ func TestMixedWorlds(t *testing.T) {
 	here, there := assess("single", "x", "none", 1, checker.Safe), assess("single", "x", "none", 1, checker.Violated)
 	there.World = "sim"
 	d := NewDigest([]*results.Saved{{Assessment: here}, {Assessment: there}})
-	if len(d.Rows) != 2 || d.Rows[0].System != "single on local" || d.Rows[1].System != "single on sim" || len(d.Questions) != 2 {
-		t.Errorf("%+v, %d questions", d.Rows, len(d.Questions))
+	if len(d.Cells) != 2 || d.Cells[0].System != "single on local" || d.Cells[1].System != "single on sim" || len(d.Questions) != 2 {
+		t.Errorf("%+v, %d questions", d.Cells, len(d.Questions))
 	}
-	for _, r := range d.Rows {
-		if r.Cells[0].Rate.Of != 1 {
-			t.Errorf("%s: %+v", r.System, r.Cells[0].Rate)
+	for _, r := range d.Cells {
+		if r.Rate.Of != 1 {
+			t.Errorf("%s: %+v", r.System, r.Rate)
 		}
 	}
 }
@@ -251,9 +251,9 @@ func TestCompare(t *testing.T) {
 	if x.New != 1 || x.Changed[0].Column != "broke" {
 		t.Errorf("%d newly violated cells, expected 1; the first change is %s, expected broke", x.New, x.Changed[0].Column)
 	}
-	for name, write := range map[string]func(io.Writer) error{"compare": x.Terminal, "compare-markdown": x.Markdown, "compare-json": x.JSON} {
+	for name, format := range map[string]string{"compare": "terminal", "compare-markdown": "markdown", "compare-json": "json"} {
 		var out bytes.Buffer
-		if err := write(&out); err != nil {
+		if err := x.Write(&out, format); err != nil {
 			t.Fatal(err)
 		}
 		golden.Check(t, "testdata/"+name+".golden", out.String())
@@ -338,7 +338,7 @@ func TestCompareFew(t *testing.T) {
 		"Nothing was compared: no test is in both sets.\n":                b[1:],
 	} {
 		var out strings.Builder
-		if err := NewComparison(NewDigest(a), NewDigest(with)).Terminal(&out); err != nil {
+		if err := NewComparison(NewDigest(a), NewDigest(with)).Write(&out, "terminal"); err != nil {
 			t.Fatal(err)
 		}
 		if s := out.String(); !strings.HasPrefix(s, want) || strings.Count(s, "not run") != 2 || !strings.Contains(s, "\nbefore: not run in 1 test: single × none, b.\n") {

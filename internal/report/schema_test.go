@@ -115,7 +115,7 @@ func TestSchema(t *testing.T) {
 func TestCompareSchema(t *testing.T) {
 	var b bytes.Buffer
 	a := NewDigest(append(trials("better", 18, 20), trials("gone", 0, 1)...))
-	if err := NewComparison(a, NewDigest(trials("better", 1, 20))).JSON(&b); err != nil {
+	if err := NewComparison(a, NewDigest(trials("better", 1, 20))).Write(&b, "json"); err != nil {
 		t.Fatal(err)
 	}
 	s := schema(t, "compare.schema.json")

@@ -101,7 +101,7 @@ func SweepDigest(s *runner.Sweep) *Digest {
 		c.Rate, c.Unclear = stats.NewRate(t.Violated, t.Violated+t.Safe), t.Inconclusive+t.Failed
 		c.Unexpected = len(s.Differences(t)) > 0
 		c.found = slices.Sorted(maps.Keys(t.Kinds))
-		d.Rows = append(d.Rows, Row{System: c.System, Guard: c.Guard, Cells: []*Cell{c}})
+		d.Cells = append(d.Cells, c)
 	}
 	return d
 }

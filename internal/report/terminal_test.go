@@ -112,7 +112,7 @@ func TestShare(t *testing.T) {
 		"BROKEN 3 3/3": {bad, bad, bad},
 		"safe":         {good, good},
 	} {
-		if got := (&cell{runs}).text(); got != want {
+		if got := cellText(runs...); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

@@ -59,7 +59,7 @@ func TestDisturbed(t *testing.T) {
 	add(3, 0, checker.Safe).Stretch = 4
 
 	d := NewDigest(runs)
-	c := d.Rows[0].Cells[0]
+	c := d.Cells[0]
 	if c.Rate.N != 1 || c.Rate.Of != 3 || c.Disturbed != 3 || c.Anyway != 1 || c.Unclear != 0 {
 		t.Errorf("violated in %s; %d unclear, %d disturbed, %d violated anyway", c.Rate, c.Unclear, c.Disturbed, c.Anyway)
 	}

@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -78,33 +77,10 @@ type upstream struct {
 	lock  savedLock
 }
 
-// savedLock is the lock in the options of a manifest, of a scenario or of a search.
-type savedLock struct {
-	System            string
-	Command           []string
-	Nodes             any
-	Replica           bool
-	Settings, Options map[string]any
-}
-
-type savedOptions struct {
-	Lock     savedLock
-	Subject  *savedLock // in place of Lock, for a search
-	Faults   []struct{ Fault string }
-	Workload struct{ Kind string }
-}
-
-func (t *RunSummary) options() (o savedOptions) {
-	if t.Manifest != nil {
-		_ = json.Unmarshal(t.Manifest.Options, &o) // the report then has the name of the lock alone
-	}
-	return o
-}
-
 // writeUpstream writes the report of a run with a failure and a history.
 func writeUpstream(w io.Writer, t *RunSummary, h *history.History) error {
 	u := &upstream{RunSummary: t, h: h, found: t.failure(), end: int64(len(h.Events))}
-	options := t.options()
+	options := t.Options()
 	u.lock = *cmp.Or(options.Subject, &options.Lock)
 	if len(u.found.Events) > 0 {
 		u.end = min(u.end, slices.Max(u.found.Events))

@@ -34,10 +34,7 @@ func Begin(r *results.Result, root, into string) (err error) {
 	if err == nil {
 		err = kinds.Begin(r)
 	}
-	if err != nil {
-		return exit.Harness(err)
-	}
-	return nil
+	return exit.Harness(err)
 }
 
 // End records how a call has ended, and makes r its result. outcome is the error of the command, which End returns.

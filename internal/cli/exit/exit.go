@@ -2,6 +2,7 @@
 package exit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,8 +41,15 @@ func With(code int, err error) error { return &Error{code, err} }
 // Quietly ends the program with this code, and without a message.
 func Quietly(code int) error { return &Error{Code: code} }
 
-// Usage marks an error as caused by the user.
-func Usage(err error) error { return With(results.ExitUsage, err) }
+// Usage marks an error as caused by the user. Like Harness, it returns nil for nil.
+func Usage(err error) error { return marked(results.ExitUsage, err) }
+
+func marked(code int, err error) error {
+	if err == nil {
+		return nil
+	}
+	return With(code, err)
+}
 
 // Harness marks an error as caused by this program or the machine. An error in the user's settings
 // or adapter remains an error of the user.
@@ -50,7 +58,7 @@ func Harness(err error) error {
 	if errors.As(err, &setting) || errors.Is(err, remote.ErrToken) || errors.Is(err, peer.ErrOpen) || errors.Is(err, runner.ErrCommand) {
 		return Usage(err)
 	}
-	return With(results.ExitHarness, err)
+	return marked(results.ExitHarness, err)
 }
 
 // OfReading returns err as an error of the user if a file is damaged, otherwise as an error of the
@@ -58,13 +66,10 @@ func Harness(err error) error {
 func OfReading(err error) error {
 	var line *history.LineError
 	var file *results.FileError
-	switch {
-	case errors.As(err, &line), errors.As(err, &file):
+	if errors.As(err, &line) || errors.As(err, &file) {
 		return Usage(err)
-	case err != nil:
-		return Harness(err)
 	}
-	return nil
+	return Harness(err)
 }
 
 // ErrInterrupted is the cause of a context that a signal cancelled.
@@ -154,10 +159,7 @@ func JoinShutdown(err, left error) error {
 		Print(left)
 		return err
 	}
-	if left != nil {
-		return Harness(left)
-	}
-	return err
+	return cmp.Or(err, Harness(left))
 }
 
 // JoinSaving adds an error of saving to the outcome of a command. A failure or an interrupt keeps its exit code.

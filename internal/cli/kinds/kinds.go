@@ -47,7 +47,7 @@ func Read(fsys fs.FS, dir string) *results.Result {
 	if err != nil {
 		r := readWithoutCall(fsys, dir)
 		r.Gap = ""
-		r.Lacks(unreadable(results.ResultFile, err))
+		r.Lacks(Unreadable(results.ResultFile, err))
 		return r
 	}
 	return withData(fsys, dir, *call)
@@ -57,7 +57,7 @@ func Read(fsys fs.FS, dir string) *results.Result {
 var partName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]*$`)
 
 func readCall(fsys fs.FS, dir string) (*results.Result, error) {
-	text, err := readFile(fsys, path.Join(dir, results.ResultFile))
+	text, err := ReadFile(fsys, path.Join(dir, results.ResultFile))
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +113,7 @@ func readPart(fsys fs.FS, dir string, planned *results.Result) *results.Result {
 	call, err := readCall(fsys, dir)
 	if err != nil {
 		r := &results.Result{Kind: planned.Kind, Name: planned.Name, Shard: planned.Shard, Call: planned.Call}
-		r.Lacks(unreadable(results.ResultFile, err))
+		r.Lacks(Unreadable(results.ResultFile, err))
 		return settled(r)
 	}
 	call.Kind, call.Name = planned.Kind, planned.Name
@@ -134,13 +134,13 @@ func readWithoutCall(fsys fs.FS, dir string) *results.Result {
 
 func (x Traits) readIn(fsys fs.FS, dir string) *results.Result {
 	var r *results.Result
-	text, err := readFile(fsys, path.Join(dir, x.File))
+	text, err := ReadFile(fsys, path.Join(dir, x.File))
 	if err == nil {
 		r, err = x.read(text)
 	}
 	if err != nil {
 		r = &results.Result{}
-		r.Lacks(unreadable(x.File, err))
+		r.Lacks(Unreadable(x.File, err))
 	}
 	r.Kind = x.Kind
 	return r
@@ -158,7 +158,8 @@ func settled(r *results.Result) *results.Result {
 	return r
 }
 
-func readFile(fsys fs.FS, name string) ([]byte, error) {
+// ReadFile reads a file of a result, unless it is a link or too large.
+func ReadFile(fsys fs.FS, name string) ([]byte, error) {
 	info, err := fs.Lstat(fsys, name)
 	switch {
 	case err != nil:
@@ -174,8 +175,8 @@ func readFile(fsys fs.FS, name string) ([]byte, error) {
 	return input.Result.Read(f)
 }
 
-// unreadable describes the error of a file without its path, because pages show it.
-func unreadable(file string, err error) string {
+// Unreadable describes the error of a file without its path, because pages show it.
+func Unreadable(file string, err error) string {
 	if errors.Is(err, fs.ErrNotExist) {
 		return file + " is missing"
 	}

@@ -17,7 +17,8 @@ import (
 	"lockchaos/internal/text/redact"
 )
 
-func readSummary(text []byte) (*results.Result, error) {
+// DecodeSummary reads and checks the summary of a batch.
+func DecodeSummary(text []byte) (*results.Summary, error) {
 	var sum results.Summary
 	if err := input.JSON(text, &sum); err != nil {
 		return nil, err
@@ -27,6 +28,14 @@ func readSummary(text []byte) (*results.Result, error) {
 	}
 	if slices.Contains(sum.Runs, nil) {
 		return nil, errors.New("a run is null")
+	}
+	return &sum, nil
+}
+
+func readSummary(text []byte) (*results.Result, error) {
+	sum, err := DecodeSummary(text)
+	if err != nil {
+		return nil, err
 	}
 	r := &results.Result{Subject: sum.Suite, World: sum.World, Shard: sum.Shard, Complete: true}
 	r.EndsWith(sum.ExitCode)
@@ -77,7 +86,8 @@ func onlyLacksProof(a *results.Assessment) bool {
 	return len(a.Differences) > 0 && a.ExitCode() == results.ExitInconclusive
 }
 
-func readSweep(text []byte) (*results.Result, error) {
+// DecodeSweep reads and checks the file of a sweep.
+func DecodeSweep(text []byte) (*runner.Sweep, error) {
 	var s runner.Sweep
 	if err := input.JSON(text, &s); err != nil {
 		return nil, err
@@ -87,6 +97,14 @@ func readSweep(text []byte) (*results.Result, error) {
 	}
 	if slices.Contains(s.Tallies, nil) {
 		return nil, errors.New("a tally is null")
+	}
+	return &s, nil
+}
+
+func readSweep(text []byte) (*results.Result, error) {
+	s, err := DecodeSweep(text)
+	if err != nil {
+		return nil, err
 	}
 	return s.Describe(), nil
 }

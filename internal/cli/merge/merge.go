@@ -8,7 +8,6 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
@@ -98,8 +97,7 @@ func shardsIn(paths []string) (shards []*results.Result, err error) {
 // mergeError returns err as an error of the user if a file of a shard is bad, otherwise as an error
 // of the harness.
 func mergeError(err error) error {
-	var file *results.FileError
-	if errors.As(err, &file) {
+	if _, isBad := errors.AsType[*results.FileError](err); isBad {
 		return exit.Usage(err)
 	}
 	return exit.Harness(fmt.Errorf("merge: %w", err))
@@ -116,9 +114,7 @@ func (f Options) runs(set *results.Set, out io.Writer) error {
 			return exit.Harness(err)
 		}
 	}
-	if len(sum.LeftOut) > 0 {
-		fmt.Fprintf(out, "\nLeft out because they do not support --on %s: %s\n", sum.World, strings.Join(sum.LeftOut, ", "))
-	}
+	show.LeftOut(out, sum.World, sum.LeftOut)
 	if err := report.Merged(out, sum.Merged); err != nil {
 		return exit.Harness(err)
 	}

@@ -2,7 +2,6 @@ package serve
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -14,7 +13,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/cli/kinds"
 	"lockchaos/internal/engine/results"
-	"lockchaos/internal/text/input"
+	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/text/lazy"
 )
 
@@ -24,10 +23,9 @@ type batch struct {
 	Result *results.Result
 	Name   string
 	When   time.Time
-	Shard  string // such as "1/3"; "" if the batch has all runs
-	Doubts int    // number of reasons not to trust the results
+	Doubts int // number of reasons not to trust the results
 	Runs   []run
-	Sweep  *sweep // set for a sweep, which has no runs
+	Sweep  *runner.Sweep // set for a sweep, which has no runs
 	// Problem says why the runs cannot be shown. It is "" if they can.
 	Problem string
 	// changes compares the batch with the one in against. The mutex of the server guards both.
@@ -98,7 +96,7 @@ func (s *server) load(root *os.Root, name string) *batch {
 	}
 	r := s.resultIn(root, name)
 	b := runsOf(root, name, r)
-	b.series, b.Result, b.Shard = series{r.Kind, r.Subject, r.World, r.Lock}, r, shardWords(r.Shard)
+	b.series, b.Result = series{r.Kind, r.Subject, r.World, r.Lock}, r
 	b.Name, b.When = name, r.Started.Local()
 	if r.Started.IsZero() {
 		b.When = startTime(name, root)
@@ -123,20 +121,12 @@ func runsOf(root *os.Root, dir string, r *results.Result) *batch {
 	case r.Parts != nil, r.Kind != results.KindRun && r.Kind != "":
 		return &batch{}
 	}
-	_, err := lstatAll(root, dir)
-	var info fs.FileInfo
-	if err == nil {
-		info, err = root.Lstat(file)
-	}
+	b, err := read(root, file)
 	if isMissing(err) {
 		return &batch{Problem: "still running, or interrupted: it has no summary"}
 	}
-	var b *batch
-	if err == nil {
-		b, err = read(root, file, info)
-	}
 	if err != nil {
-		return &batch{Problem: unreadable(err)}
+		return &batch{Problem: kinds.Unreadable("its summary", err)}
 	}
 	for i := range b.Runs {
 		b.Runs[i].Link = link(dir, b.Runs[i].Path())
@@ -144,58 +134,20 @@ func runsOf(root *os.Root, dir string, r *results.Result) *batch {
 	return b
 }
 
-// unreadable describes an error for a summary, without paths on this machine.
-func unreadable(err error) string {
-	var p *fs.PathError
-	if errors.As(err, &p) {
-		err = p.Err
-	}
-	return "its summary cannot be read: " + err.Error()
-}
-
-// summary has the fields of a summary file that the list needs.
-type summary struct {
-	Version int      `json:"version"`
-	Doubts  []string `json:"doubts"`
-	Runs    []struct {
-		results.Key
-		System     string `json:"system"`
-		AsExpected bool   `json:"as_expected"`
-		Replaced   bool   `json:"replaced"`
-		Error      string `json:"error"`
-		Verdict    *struct {
-			Outcome checker.Outcome `json:"outcome"`
-			Faults  []struct {
-				Name string `json:"name"`
-			} `json:"faults"`
-		} `json:"verdict"`
-	} `json:"runs"`
-}
-
 var outcomes = []string{string(checker.Safe), string(checker.Violated), string(checker.Inconclusive)}
 
-func read(root *os.Root, file string, info fs.FileInfo) (*batch, error) {
-	if !info.Mode().IsRegular() || info.Size() > maxSummary {
-		return nil, fmt.Errorf("it is not a regular file, or it is larger than %d MiB", maxSummary>>20)
-	}
-	f, err := root.Open(file)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	b, err := input.Limit(maxSummary).Read(f)
+func read(root *os.Root, file string) (*batch, error) {
+	text, err := kinds.ReadFile(listedFiles{root}, file)
 	if err != nil {
 		return nil, err
 	}
 	if path.Base(file) == results.SweepFile {
-		return readSweep(b)
+		sweep, err := kinds.DecodeSweep(text)
+		return &batch{Sweep: sweep}, err
 	}
-	var sum summary
-	if err := input.JSON(b, &sum); err != nil {
+	sum, err := kinds.DecodeSummary(text)
+	if err != nil {
 		return nil, err
-	}
-	if sum.Version < 1 || sum.Version > results.SummaryVersion {
-		return nil, fmt.Errorf("summary version %d, this program reads up to %d", sum.Version, results.SummaryVersion)
 	}
 	x := &batch{Doubts: len(sum.Doubts)}
 	for _, r := range sum.Runs {

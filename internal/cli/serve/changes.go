@@ -1,13 +1,13 @@
 package serve
 
 import (
-	"errors"
 	"io/fs"
 	"os"
 	"slices"
 	"strings"
 
 	"lockchaos/internal/cli/kinds"
+	shown "lockchaos/internal/cli/show"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report"
 	"lockchaos/internal/text/plural"
@@ -96,7 +96,7 @@ func withCell(f report.Failure, r *results.Result) string {
 // compared returns a comparison with a gap if a result cannot be read. The error could name a path.
 func compared(a, b *results.Result) *report.Comparison {
 	if hasOnlyFiles(a.Dir) && hasOnlyFiles(b.Dir) {
-		if x, err := kinds.Compare(a, b, digestOf); err == nil {
+		if x, err := kinds.Compare(a, b, shown.RunsOf); err == nil {
 			return x
 		}
 	}
@@ -111,21 +111,4 @@ func hasOnlyFiles(dir string) bool {
 		}
 		return err
 	}) == nil
-}
-
-func digestOf(r *results.Result) (*report.Digest, error) {
-	dirs, err := results.Runs(r.Dir)
-	var runs []*results.Saved
-	for _, dir := range dirs {
-		run, unreadable := results.OpenRun(dir)
-		if err = errors.Join(err, unreadable); err == nil && !run.Manifest.Dropped {
-			runs = append(runs, run)
-		}
-	}
-	if err != nil || runs == nil {
-		return nil, errors.Join(err, errNoFile)
-	}
-	d := report.NewDigest(runs)
-	d.PartOf(r)
-	return d, nil
 }

@@ -181,8 +181,7 @@ func (s *server) report(w http.ResponseWriter, root *os.Root, p string, byName b
 		return
 	}
 	w.Header().Set("Content-Security-Policy", policyReport)
-	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	_, _ = w.Write(b.Bytes())
+	send(w, http.StatusOK, b.Bytes())
 }
 
 // findRuns finds the run directories at or below p. Links are not followed.

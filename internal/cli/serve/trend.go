@@ -197,7 +197,7 @@ func (s *server) suites() (by map[series][]*batch, newest series, left outside, 
 			left.Unknown = append(left.Unknown, name)
 			continue
 		}
-		if b.Suite == "" || b.Shard != "" { // a shard is not comparable with a whole suite
+		if b.Suite == "" || b.Result.Shard != nil { // a shard is not comparable with a whole suite
 			left.Partial++
 			continue
 		}

@@ -18,23 +18,22 @@ import (
 // Save writes a file atomically, or to out if file is "".
 func Save(out io.Writer, file string, write func(io.Writer) error) error {
 	if file == "" {
-		if err := write(out); err != nil {
-			return exit.Harness(err)
-		}
-		return nil
+		return exit.Harness(write(out))
 	}
 	var b bytes.Buffer
 	if err := write(&b); err != nil {
 		return exit.Harness(fmt.Errorf("write %s: %w", file, err))
 	}
-	err := results.SaveBytes(filepath.Dir(file), filepath.Base(file), b.Bytes())
-	switch {
-	case errors.Is(err, os.ErrNotExist):
+	return SaveBytes(file, b.Bytes())
+}
+
+// SaveBytes writes a file atomically.
+func SaveBytes(file string, data []byte) error {
+	err := results.SaveBytes(filepath.Dir(file), filepath.Base(file), data)
+	if errors.Is(err, os.ErrNotExist) {
 		return exit.Usage(fmt.Errorf("cannot write %s: there is no directory %s", file, filepath.Dir(file)))
-	case err != nil:
-		return exit.Harness(err)
 	}
-	return nil
+	return exit.Harness(err)
 }
 
 // baseOf returns the directory of a report, or "" for standard output.

@@ -1,7 +1,6 @@
 package show
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -68,9 +67,7 @@ func reportOfSweep(r *results.Result, form rendering) (writer, error) {
 		if form.Format == "terminal" {
 			return form.view(w).Sweep(w, s)
 		}
-		e := json.NewEncoder(w)
-		e.SetIndent("", "  ")
-		return e.Encode(s)
+		return report.WriteJSON(w, s)
 	}, nil
 }
 

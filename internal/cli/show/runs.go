@@ -1,6 +1,7 @@
 package show
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"lockchaos/internal/report"
 	"lockchaos/internal/report/page"
 	"lockchaos/internal/text/program"
+	"lockchaos/internal/text/prose"
 )
 
 // Digest reads all runs at or below the given paths.
@@ -80,6 +82,14 @@ func Batch(out io.Writer, batch string, done []*results.Assessment, verbose bool
 		_, errs = fmt.Fprintf(out, "report: %s\n", filepath.Join(batch, page.File))
 	}
 	return d, errs
+}
+
+// LeftOut names the scenarios that a world does not support.
+func LeftOut(out io.Writer, world string, names []string) {
+	if len(names) > 0 {
+		text := "Left out because they do not support --on " + world + ": " + strings.Join(names, ", ")
+		fmt.Fprintf(out, "\n%s\n", strings.Join(prose.Wrap(text, cmp.Or(Columns(out), len(text))), "\n"))
+	}
 }
 
 // Search saves a search in a batch, and prints its answer. Another format than terminal goes to stdout.

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"lockchaos/internal/report"
 )
 
 // Without pauses, a watchdog never fails in the model. So the answer must not recommend a watchdog,
@@ -19,7 +21,7 @@ func TestNoPauses(t *testing.T) {
 		s := q.Study(func(Odds) {})
 		a := s.Answer()
 		var text, markdown, json strings.Builder
-		for _, err := range []error{a.Document().Write(&text, "terminal", 0), a.Document().Write(&markdown, "markdown", 0), a.JSON(&json)} {
+		for _, err := range []error{a.Document().Write(&text, "terminal", 0), a.Document().Write(&markdown, "markdown", 0), report.WriteJSON(&json, a)} {
 			if err != nil {
 				t.Fatal(err)
 			}

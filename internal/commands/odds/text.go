@@ -1,22 +1,13 @@
 package odds
 
 import (
-	"encoding/json"
 	"fmt"
-	"io"
 	"math"
 	"strconv"
 	"strings"
 
 	"lockchaos/internal/report/document"
 )
-
-// JSON writes the answer as JSON.
-func (a *Answer) JSON(w io.Writer) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	return e.Encode(a)
-}
 
 // Document returns the answer for people. Only a page shows the plot.
 func (a *Answer) Document(plot ...document.Picture) document.Document {

@@ -74,8 +74,8 @@ func (k Course) SVG() string {
 	return c.String() + "</svg>\n"
 }
 
-// Sheet returns a complete SVG file, with courses side by side, a line of explanation and the legend.
-func Sheet(title, key string, courses []Course, bands []Span) string {
+// Sheet returns a complete SVG file, with courses side by side, and a line of explanation.
+func Sheet(title, key string, courses []Course) string {
 	inner := &canvas{}
 	wide, tall := 0.0, 0.0
 	for _, k := range courses {
@@ -85,7 +85,7 @@ func Sheet(title, key string, courses []Course, bands []Span) string {
 		wide, tall = wide+k.Width, max(tall, k.height())
 	}
 	fmt.Fprintf(inner, "<text x=\"%s\" y=\"%s\">%s</text>\n", px(courseLeft), px(tall+12), safe(key, 200))
-	tall = inner.legend(bands, tall+20, wide)
+	tall += 40
 	c := &canvas{}
 	c.begin(wide, tall, title)
 	fmt.Fprintf(c, "<style>%s%s</style>\n", CSS, CourseCSS+MoreColoursCSS+CalmCSS)
@@ -97,22 +97,6 @@ func (c *canvas) begin(wide, tall float64, label string) {
 	c.open("svg", "xmlns", "http://www.w3.org/2000/svg", "class", "pic", "role", "img", "aria-label", clean.Line(label, 200),
 		"viewBox", fmt.Sprintf("0 0 %s %s", px(wide), px(tall)))
 	c.WriteString(">\n")
-}
-
-// legend draws from top on, and returns its lower end.
-func (c *canvas) legend(bands []Span, top, width float64) float64 {
-	const line, swatch = 18.0, 12.0
-	x := courseLeft
-	for _, b := range bands {
-		wide := swatch + 20 + textWidth(b.Name)
-		if x+wide > width && x > courseLeft {
-			x, top = courseLeft, top+line
-		}
-		c.tag("rect", "x", x, "y", top+3, "width", swatch, "height", swatch, "class", fmt.Sprintf("k%d", b.Colour))
-		c.text(x+swatch+5, top+13, "", b.Name)
-		x += wide
-	}
-	return top + line + 2
 }
 
 func (p Panel) isLane() bool { return p.Most <= p.Least }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"lockchaos/checker/timeline"
@@ -166,12 +167,7 @@ func Time(d time.Duration) string { return duration.Precise(d) }
 func number(f float64, digits int) string {
 	s := strconv.FormatFloat(f, 'f', digits, 64)
 	if digits > 0 {
-		for s[len(s)-1] == '0' {
-			s = s[:len(s)-1]
-		}
-		if s[len(s)-1] == '.' {
-			s = s[:len(s)-1]
-		}
+		s = strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 	}
 	return s
 }

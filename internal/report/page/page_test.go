@@ -295,7 +295,7 @@ func TestHostile(t *testing.T) {
 	failed.Assessment, a.Verdict = &a, nil
 	var compared, alone bytes.Buffer
 	for page, b := range map[*bytes.Buffer][]*results.Saved{&compared: {&failed}, &alone: nil} {
-		if err := report.NewComparison(report.NewDigest([]*results.Saved{s}), report.NewDigest(b)).HTML(page); err != nil {
+		if err := report.NewComparison(report.NewDigest([]*results.Saved{s}), report.NewDigest(b)).Write(page, "html"); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -21,7 +21,7 @@ func (f folder) run(d *report.Digest) document.Document {
 	t := d.Runs[0]
 	all := document.Paragraphs(document.Key, d.Incident(), d.Missing)
 	where := "Run " + report.WorldWords(t) + "."
-	if about, _, _ := t.Options(); about != "" {
+	if about := t.Options().About; about != "" {
 		where = "Scenario: " + about + ". " + where
 	}
 	all = append(all, document.Paragraph{Text: where, Style: document.Aside})

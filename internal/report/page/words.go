@@ -27,9 +27,10 @@ func facts(t *report.RunSummary) (lines []string) {
 	if m == nil {
 		return nil
 	}
-	about, ttl, discipline := t.Options()
+	o := t.Options()
+	ttl, _ := o.Lock.TTL.(string)
 	all := []fact{
-		{"run", m.Run}, {"scenario", about}, {"world", t.World}, {"lock system", cmp.Or(t.Library(), t.System)}, {"lease", ttl}, {"holders", discipline},
+		{"run", m.Run}, {"scenario", o.About}, {"world", t.World}, {"lock system", cmp.Or(t.Library(), t.System)}, {"lease", ttl}, {"holders", o.Workload.Discipline},
 		{"adapter", strings.Join(m.Adapter, ", ")}, {"guard", t.Guard}, {"seed", fmt.Sprint(m.Seed)}, {"started", m.Started.UTC().Format(time.RFC3339)},
 	}
 	if t.Took > 0 {
@@ -113,7 +114,7 @@ func trust(t *report.RunSummary) []string {
 	all := []string{
 		"All times are from one clock, that of chaos. A lease counts from the request for it. So a slow machine can hide a violation, but cannot invent one.",
 	}
-	if _, _, d := t.Options(); d == history.ChecksLease {
+	if t.Options().Workload.Discipline == history.ChecksLease {
 		all = append(all, "The holders check their lease before they write.")
 	} else {
 		all = append(all, "The holders trust the lock: they do not check their lease before they write.")

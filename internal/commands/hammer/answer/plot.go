@@ -106,7 +106,7 @@ func Figure(r *tally.Result) string {
 		k.Title, k.Width = nameOf(row), halfWide
 		all = append(all, k)
 	}
-	return drawing.Sheet(heading(r), plotKey(r), all, nil)
+	return drawing.Sheet(heading(r), plotKey(r), all)
 }
 
 func plotKey(r *tally.Result) string {
