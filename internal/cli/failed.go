@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,7 +67,7 @@ const allAsExpected = "the latest results are all as expected"
 
 // again plans the repetition of one result. The error continues a sentence about the latest results.
 func (f runFlags) again(was *results.Result) (night.Part, error) {
-	p := &results.Result{Kind: was.Kind, Name: was.Name, Subject: was.Subject, World: was.World, Call: was.Call}
+	p := &results.Result{Kind: was.Kind, Name: cmp.Or(was.Name, "again"), Subject: was.Subject, World: was.World, Call: was.Call}
 	from := hostcmd.Origin{Saved: was.Dir, Yes: f.yes}
 	switch {
 	case was.Kind == results.KindApp:
@@ -76,9 +77,6 @@ func (f runFlags) again(was *results.Result) (night.Part, error) {
 	case was.Kind == results.KindRun && was.Complete && was.Status() == results.Failed:
 		p.Call = append([]string{"run", "--failed", "--results=" + was.Dir}, f.given(append([]string{"on", "jobs", "verbose"}, call.RemoteFlags...)...)...)
 		from.TypedServers = true
-	}
-	if p.Name == "" {
-		p.Name = "again"
 	}
 	return night.Part{Result: p, From: from}, nil
 }

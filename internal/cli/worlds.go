@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,20 +37,15 @@ func (f runFlags) prepareLocal(ctx context.Context, machine *local.Machine, batc
 	if without, err = withPostgres(ctx, machine, batch, args); err != nil {
 		return "", nil, exit.Harness(err)
 	}
-	libraries, err := withLibraries(batch, args)
-	if err != nil {
-		return "", nil, exit.Harness(err)
-	}
-	clocks, err := withClocks(batch, args)
-	if err != nil {
-		return "", nil, exit.Harness(err)
-	}
-	peers, err := withPeers(batch, args)
-	if err != nil {
-		return "", nil, exit.Harness(err)
+	for _, with := range []func(*runner.Batch, []string) (string, error){withLibraries, withClocks, withPeers} {
+		more, err := with(batch, args)
+		if err != nil {
+			return "", nil, exit.Harness(err)
+		}
+		without += more
 	}
 	batch.Machine.Services = servicesOf(ctx, batch.Scenarios)
-	return without + libraries + clocks + peers, func() error { return nil }, nil
+	return without, func() error { return nil }, nil
 }
 
 // servicesOf names the lock services of the scenarios, except Redis.
@@ -211,9 +207,7 @@ func leaveOut(b *runner.Batch, args []string, why string, cannot func(*scenario.
 			return "", fmt.Errorf("%s: %w", s.Name, err)
 		default:
 			left = append(left, s.Name)
-			if first == nil {
-				first = err
-			}
+			first = cmp.Or(first, err)
 		}
 	}
 	switch {

@@ -49,6 +49,7 @@ var sides = [2]string{"before", "after"}
 // NewComparison compares two sets of runs.
 func NewComparison(a, b *Digest) *Comparison {
 	x := &Comparison{A: a.Headline, B: b.Headline}
+	var others []*Change // changed, without a new problem
 	for _, c := range Changes(a, b) {
 		if c.A != nil && c.B != nil {
 			x.Compared++
@@ -62,6 +63,8 @@ func NewComparison(a, b *Digest) *Comparison {
 		switch {
 		case (c.A == nil || c.B == nil) && !c.New():
 			x.Alone = append(x.Alone, c)
+		case c.changed() && !c.New():
+			others = append(others, c)
 		case c.changed():
 			x.Changed = append(x.Changed, c)
 		default:
@@ -75,15 +78,7 @@ func NewComparison(a, b *Digest) *Comparison {
 			x.Failed++
 		}
 	}
-	slices.SortStableFunc(x.Changed, func(a, b *Change) int {
-		switch {
-		case a.New() == b.New():
-			return 0
-		case a.New():
-			return -1
-		}
-		return 1
-	})
+	x.Changed = append(x.Changed, others...)
 	return x
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -65,20 +66,15 @@ func (s *server) names(root *os.Root) ([]string, error) {
 			names = append(names, e.Name())
 		}
 	}
-	slices.SortFunc(names, func(a, b string) int { return cmp.Compare(b, a) })
-	s.forget(names)
-	return names, nil
-}
-
-// forget removes deleted batches from the cache. names must be sorted in descending order.
-func (s *server) forget(names []string) {
+	newestFirst := func(a, b string) int { return cmp.Compare(b, a) }
+	slices.SortFunc(names, newestFirst)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for name := range s.cache {
-		if _, ok := slices.BinarySearchFunc(names, name, func(a, b string) int { return cmp.Compare(b, a) }); !ok {
-			delete(s.cache, name)
-		}
-	}
+	maps.DeleteFunc(s.cache, func(name string, _ cached) bool { // a deleted batch
+		_, exists := slices.BinarySearchFunc(names, name, newestFirst)
+		return !exists
+	})
+	return names, nil
 }
 
 // load reads a batch, or returns it from the cache if its files have not changed.

@@ -35,26 +35,11 @@ type Comparison struct {
 
 // Stop is one overlapped run.
 type Stop struct {
-	At          string       `json:"at"`
-	Result      string       `json:"result"` // "no damage", "damage", "not reached" or "unclear"
-	Note        string       `json:"note,omitempty"`
-	Differences []Difference `json:"differences,omitempty"`
-	Outputs     []string     `json:"outputs,omitempty"` // the last lines of both copies
-}
-
-// Difference is a value that no serial order gives.
-type Difference struct {
-	What       string `json:"what"`
-	Serial     string `json:"serial"`
-	Overlapped string `json:"overlapped"`
-}
-
-func stopOf(judged verdict.Stop) Stop {
-	s := Stop{At: judged.At, Result: judged.Result, Note: judged.Note, Outputs: judged.Outputs}
-	for _, d := range judged.Differences {
-		s.Differences = append(s.Differences, Difference{d.What, d.Serial, d.Overlapped})
-	}
-	return s
+	At          string               `json:"at"`
+	Result      string               `json:"result"` // "no damage", "damage", "not reached" or "unclear"
+	Note        string               `json:"note,omitempty"`
+	Differences []verdict.Difference `json:"differences,omitempty"`
+	Outputs     []string             `json:"outputs,omitempty"` // the last lines of both copies
 }
 
 // compare judges all rounds.
@@ -62,7 +47,7 @@ func compare(c *verdict.Case) *Comparison {
 	r := verdict.Judge(c, Names{Ignore: c.Ignore}.ignored)
 	report := &Comparison{Verdict: NoDamage, Varying: r.Varying, Notes: r.Notes, Trusted: r.Trusted, Reads: r.Reads, Open: r.Open, rounds: c}
 	for _, s := range r.Stops {
-		report.Stops = append(report.Stops, stopOf(s))
+		report.Stops = append(report.Stops, Stop(s))
 	}
 	if r.Damaged {
 		report.Verdict = Damage

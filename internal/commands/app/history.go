@@ -68,7 +68,7 @@ type builder struct {
 	grants []*grant
 	ops    int64
 	faults int
-	ledger []entry
+	ledger []moment
 }
 
 type moment struct {
@@ -83,11 +83,6 @@ type grant struct {
 	host   string
 	writes []*Write
 	end    time.Time // end of the last step of the host in this hold
-}
-
-type entry struct {
-	at    time.Time
-	event history.Event
 }
 
 func (b *builder) add(at time.Time, e history.Event) {
@@ -187,7 +182,7 @@ func (b *builder) write(w *Write, by *grant) {
 	if w.Accepted.IsZero() {
 		e.Result = history.Refused
 	}
-	b.ledger = append(b.ledger, entry{w.Sent, e})
+	b.ledger = append(b.ledger, moment{w.Sent, e})
 	e.Kind = history.Return
 	b.add(w.Sent, e)
 }
@@ -207,7 +202,7 @@ func (b *builder) history(header history.Header) *history.History {
 		h.Events = append(h.Events, e)
 	}
 	slices.SortStableFunc(b.events, func(a, b moment) int { return a.at.Compare(b.at) })
-	slices.SortStableFunc(b.ledger, func(a, b entry) int { return a.at.Compare(b.at) })
+	slices.SortStableFunc(b.ledger, func(a, b moment) int { return a.at.Compare(b.at) })
 	values := map[int64]int64{}
 	n := int64(0)
 	for i := range b.ledger {

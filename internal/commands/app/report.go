@@ -2,7 +2,6 @@ package app
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -214,15 +213,5 @@ func (a *Answer) save(dir, name string) error {
 		a.timeline = t
 	}
 	a.History = name + ".jsonl"
-	var b strings.Builder
-	lines := json.NewEncoder(&b)
-	if err := lines.Encode(h.Header); err != nil {
-		return err
-	}
-	for _, e := range h.Events {
-		if err := lines.Encode(e); err != nil {
-			return err
-		}
-	}
-	return results.SaveBytes(dir, a.History, []byte(b.String()))
+	return results.SaveBytes(dir, a.History, h.Bytes())
 }

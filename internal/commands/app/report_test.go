@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/commands/app/verdict"
 	"lockchaos/internal/report/document"
 )
 
@@ -31,7 +32,7 @@ func TestPagesShowTextsOfUsersAsText(t *testing.T) {
 	texts := []string{markup}
 	locks := []Lock{{Pattern: markup, Guards: []Guard{{Text: markup}}, Use: Use{Lease: 1, Same: markup, Closest: []*Hold{{Key: markup}}}}}
 	trials := []Outcome{{Fault: Expire, Failed: true, Failure: markup, Answers: []Answer{{Lock: markup, Verdict: NotFenced, Evidence: texts}}}}
-	stops := []Stop{{At: markup, Note: markup, Outputs: texts, Differences: []Difference{{markup, markup, markup}}}}
+	stops := []Stop{{At: markup, Note: markup, Outputs: texts, Differences: []verdict.Difference{{What: markup, Serial: markup, Overlapped: markup}}}}
 	for want, d := range map[int]document.Document{
 		10: (&Report{Command: texts, Locks: locks, Trials: trials}).document(),
 		15: (&Comparison{Command: texts, Verdict: Damage, Locks: locks, Stops: stops, Varying: texts, Notes: texts, Reads: texts, Observed: texts}).document(),

@@ -259,13 +259,13 @@ func (c *contest) playStops(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		line := fmt.Sprintf("  %d/%d  %s", i, len(stops), stopOf(s))
+		line := fmt.Sprintf("  %d/%d  %s", i, len(stops), Stop(s))
 		if left := time.Since(began) / time.Duration(len(played)) * time.Duration(len(tasks)-len(played)); s.Result != verdict.Damage && left >= 5*time.Second {
 			line += fmt.Sprintf("   [%v left]", left.Round(time.Second))
 		}
 		fmt.Fprintln(out, line)
 		if len(s.Differences) > 0 {
-			show(out, c.Columns, stopOf(s).differences(2*maxListed, shorten))
+			show(out, c.Columns, Stop(s).differences(2*maxListed, shorten))
 		}
 		if s.Result == verdict.Damage {
 			break

@@ -79,7 +79,7 @@ func TestGeneratedElections(t *testing.T) {
 		t.Run(fmt.Sprint(n), func(t *testing.T) {
 			t.Parallel()
 			r := searchGenerated(t, generateElection(seed, n), *lockOnly)
-			t.Logf("%+v %s", r.report.Election, r.Notes())
+			t.Logf("%+v %s", r.Election, r.Notes())
 		})
 	}
 }
@@ -123,7 +123,7 @@ func TestHolderMustNoticeItsLostSession(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := bugNames(r); got != want || !r.report.Complete(1) {
+		if got := bugNames(r); got != want || !r.Complete(1) {
 			t.Errorf("%s has the bugs %q, want %q: %s", design, got, want, r.Answer())
 		}
 	}
@@ -152,7 +152,7 @@ func BenchmarkElectionInPython(b *testing.B) {
 func TestTimesOfAnElection(t *testing.T) {
 	testtier.In(t, testtier.Long)
 	const design = "server=redis store=string take=set-nx renew=eval release=eval renewer=campaign shape=thread tells=flag lease=fixed name=fixed"
-	r := searchGenerated(t, generated{choices: strings.Fields(design)}, "contention,dead-leader,restart").report
+	r := searchGenerated(t, generated{choices: strings.Fields(design)}, "contention,dead-leader,restart")
 	if r.Subject.Key != "scheduler" || r.Subject.Lease != 30*time.Second {
 		t.Errorf("searched %+v, want its fixed key and lease", r.Subject)
 	}

@@ -26,7 +26,7 @@ func TestEvidenceBeyondTheLockKey(t *testing.T) {
 				t.Fatal(err)
 			}
 			said := strings.Join(r.Notes(), " ")
-			for _, b := range r.report.Bugs() {
+			for _, b := range r.Bugs() {
 				said += " " + b.Summary
 				if hasToDo := b.Remedy != ""; hasToDo == (class == "LoggingRenewer") {
 					t.Errorf("wrong advice: %+v", b)

@@ -5,7 +5,6 @@ package explore
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"runtime"
@@ -68,7 +67,7 @@ type Place struct {
 }
 
 // Result is the result of a search. Its JSON form is search.json.
-type Result struct{ report search.Report }
+type Result = search.Report
 
 // Search runs a search. After an error or an interrupt, the result has what was done until then, or is
 // nil if nothing was judged. An error that the user must correct is a *process.SettingError.
@@ -97,7 +96,7 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 		plan.Confirmed = func(early *search.Report) {
 			early.Machine = site.about
 			o.lookUp(early)
-			o.Confirmed(&Result{*early})
+			o.Confirmed(early)
 		}
 	}
 	found, err := plan.Run(ctx)
@@ -122,7 +121,7 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if err == nil && o.For == 0 && plan.Scout == nil { // with the real lease in real time, a trial takes too long
 		o.tryRemedies(ctx, site, found)
 	}
-	return &Result{*found}, blameHost(err)
+	return found, blameHost(err)
 }
 
 // understand fits a plan to a host of the user. We know the keys and the leases of our own hosts.
@@ -195,46 +194,13 @@ func Serve(bubble func(func()), in io.Reader, out io.Writer) error {
 	return simulated.Serve(bubble, in, out)
 }
 
-// Answer says in one sentence what the search has tried and found.
-func (r *Result) Answer() string { return r.report.Answer() }
-
-// Notes counts the schedules, and explains the gaps.
-func (r *Result) Notes() []string { return r.report.Notes() }
-
-// ExitCode is 0 only if the search found no bug but accepted ones, and has judged all schedules with one deviation.
-func (r *Result) ExitCode() int { return r.report.ExitCode() }
-
-// Save writes the result into a new batch below root, with an ordinary run for each schedule that
-// decides the answer. repeat returns the command that repeats the run in a directory.
-func (r *Result) Save(root string, repeat func(dir string) string) (batch string, runs []*results.Assessment, err error) {
-	return r.report.Save(root, repeat)
-}
-
-// SaveIn is like Save for a batch that exists.
-func (r *Result) SaveIn(batch string, repeat func(dir string) string) ([]*results.Assessment, error) {
-	return r.report.SaveIn(batch, repeat)
-}
-
-// Describe returns the result in the shape of all results, with a check for each cause.
-func (r *Result) Describe() *results.Result { return r.report.Describe() }
-
-// MarshalJSON implements json.Marshaler.
-func (r *Result) MarshalJSON() ([]byte, error) { return json.Marshal(&r.report) }
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (r *Result) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &r.report) }
-
 // Merge joins the shards of a search that lie at or below the paths. It returns nil if there are none.
 func Merge(paths []string, mixedCommits bool) (*Result, error) {
 	shards, err := search.FindShards(paths)
 	if err != nil || len(shards) == 0 {
 		return nil, err
 	}
-	whole, err := search.Merge(shards, mixedCommits)
-	if err != nil {
-		return nil, err
-	}
-	return &Result{*whole}, nil
+	return search.Merge(shards, mixedCommits)
 }
 
 // Compare pairs the causes of the searches that are saved in two directories. The error is one that the user

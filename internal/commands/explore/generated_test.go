@@ -52,16 +52,16 @@ func searchGenerated(t *testing.T, g generated, only string) *Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	bugs := r.report.Bugs()
+	bugs := r.Bugs()
 	for _, b := range bugs {
 		t.Logf("%s: %s. %s It takes: %s.", b.Name, b.Harm, b.Summary, b.Takes)
 		if !slices.Contains(strings.Fields(g.bugs), b.Name) {
 			t.Errorf("false entry %s, with the causes %s", b.Name, b.Causes)
 		}
-		expectSources(t, r.report.Faults(), b)
+		expectSources(t, r.Faults(), b)
 	}
-	for _, c := range r.report.Cases {
-		if r.report.Subject.ByGrants && bytes.Contains(c.History, []byte(`"how":"set"`)) {
+	for _, c := range r.Cases {
+		if r.Subject.ByGrants && bytes.Contains(c.History, []byte(`"how":"set"`)) {
 			t.Errorf("the trace of %s interprets a key that tells no holder", c.Situation)
 		}
 		if c.Shrunk && c.Step != 0 {
@@ -79,7 +79,7 @@ func searchGenerated(t *testing.T, g generated, only string) *Result {
 
 func bugNames(r *Result) string {
 	var names []string
-	for _, b := range r.report.Bugs() {
+	for _, b := range r.Bugs() {
 		names = append(names, b.Name)
 	}
 	return strings.Join(names, " ")
@@ -159,7 +159,7 @@ func TestMistakesOfRedlock(t *testing.T) {
 		"first-release-only": {"contention,switch", "each server"},
 	} {
 		t.Run(mistake, func(t *testing.T) {
-			for _, b := range searchGenerated(t, generated{strings.Fields(design), mistakeNamed(mistake)}, c.only).report.Bugs() {
+			for _, b := range searchGenerated(t, generated{strings.Fields(design), mistakeNamed(mistake)}, c.only).Bugs() {
 				if !strings.Contains(b.Remedy, c.advice) || !strings.Contains(b.Summary, "Servers with the lock at ") {
 					t.Errorf("want the servers, and an advice with %q: %+v", c.advice, b)
 				}
@@ -206,7 +206,7 @@ func TestUnusualDesigns(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := generated{strings.Fields(c.choices), mistakeNamed(c.mistake)}
-			got := searchGenerated(t, g, c.only).report.Subject
+			got := searchGenerated(t, g, c.only).Subject
 			if got.TTL != c.lease || got.ByGrants != g.has("store=marker store=list") {
 				t.Errorf("searched %+v, want a lease of %s, and the grants only if the key tells no holder", got, c.lease)
 			}
@@ -221,7 +221,7 @@ func TestDeadHeartbeatSpoilsNoOtherSchedule(t *testing.T) {
 		strings.Fields("server=redis store=string take=eval renew=eval release=eval renewer=watchdog lease=asked heartbeat=shared"),
 		mistakeNamed("dying-watchdog"),
 	}
-	if r := searchGenerated(t, g, "read-only").report; r.Unrepeated != 0 || !r.Complete(1) {
+	if r := searchGenerated(t, g, "read-only"); r.Unrepeated != 0 || !r.Complete(1) {
 		t.Errorf("got %d unrepeated findings and the levels %+v, want none and a complete search", r.Unrepeated, r.Levels)
 	}
 }
@@ -265,7 +265,7 @@ func TestRivalsTriesAreNoRenewals(t *testing.T) {
 		strings.Fields("server=redis store=string take=eval release=eval renewer=nobody lease=asked shape=block"),
 		mistake{name: "loser-renews", call: "acquire", bugs: "acquire-ignores-owner"},
 	}, "contention,callers,aftermath,switch")
-	for _, b := range r.report.Bugs() {
+	for _, b := range r.Bugs() {
 		if slices.Contains(b.Harms, "a wrong answer") || b.Remedy == "" {
 			t.Errorf("each refusal is true, and the record proves the step, but the entry is %+v", b)
 		}
@@ -307,7 +307,7 @@ func TestRacyAcquireWithTwoWrites(t *testing.T) {
 		t.Run(take, func(t *testing.T) {
 			choices := "server=postgres store=row renew=statement release=statement renewer=nobody lease=asked take=" + take
 			r := searchGenerated(t, generated{strings.Fields(choices), mistakeNamed("racy-take")}, "contention,switch")
-			for _, b := range r.report.Bugs() {
+			for _, b := range r.Bugs() {
 				if !strings.Contains(b.Summary, want) {
 					t.Errorf("the entry lacks %q: %s", want, b.Summary)
 				}

@@ -33,7 +33,7 @@ func TestTwoSingleStatementsOverlap(t *testing.T) {
 			}
 			testtier.Needs(t, testtier.Postgres)
 			r := searchRace(t, Options{Lock: "insert_lock.py " + design, Server: "postgres"}, "switch")
-			bugs := r.report.Bugs()
+			bugs := r.Bugs()
 			switch {
 			case !isBroken && r.ExitCode() != results.ExitExpected:
 				t.Errorf("%s %s %+v", r.Answer(), r.Notes(), bugs)
@@ -48,8 +48,8 @@ func TestRaceOfTwoSwitchesIsFoundAtTheFirstLevel(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	r := searchRace(t, Options{Lock: "getset_lock.py TwoSwitches"}, "switch")
 	needsTwo := func(c search.Case) bool { return c.Key == "acquire-checks-too-early" && len(c.Deviations) == 2 }
-	if !slices.ContainsFunc(r.report.Faults(), needsTwo) {
-		t.Errorf("got %+v: %s", r.report.Bugs(), r.Answer())
+	if !slices.ContainsFunc(r.Faults(), needsTwo) {
+		t.Errorf("got %+v: %s", r.Bugs(), r.Answer())
 	}
 }
 
@@ -57,6 +57,6 @@ func TestLateSuccessIsNotBlamedOnATakeover(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	r := searchRace(t, Options{Lock: "getset_lock.py LateTakeover"}, "expire-before-reply")
 	if bugNames(r) != "success-comes-too-late" {
-		t.Errorf("got %+v: %s", r.report.Bugs(), r.Answer())
+		t.Errorf("got %+v: %s", r.Bugs(), r.Answer())
 	}
 }

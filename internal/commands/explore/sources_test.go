@@ -33,7 +33,7 @@ func expectWrongLine(t *testing.T, program, file, client string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		line, bugs := markedLine(t, file, client), r.report.Bugs()
+		line, bugs := markedLine(t, file, client), r.Bugs()
 		if len(bugs) != 1 || bugs[0].File != file || bugs[0].Line != line {
 			t.Fatalf("%+v, want one bug at %s:%d", bugs, file, line)
 		}

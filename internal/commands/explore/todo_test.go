@@ -68,13 +68,13 @@ func (a advised) search(t *testing.T, arguments string, only []string) *Result {
 // expectAdvice fails unless the lock has its bug, and gets the text that its fixed twin has followed.
 func (a advised) expectAdvice(t *testing.T) {
 	r := a.search(t, "", a.only)
-	for _, c := range r.report.Faults() {
-		i := slices.IndexFunc(r.report.Bugs(), func(b results.Bug) bool { return b.Name == c.Bug })
-		if c.Key == a.bug && r.report.Bugs()[i].Remedy == a.toDo {
+	for _, c := range r.Faults() {
+		i := slices.IndexFunc(r.Bugs(), func(b results.Bug) bool { return b.Name == c.Bug })
+		if c.Key == a.bug && r.Bugs()[i].Remedy == a.toDo {
 			return
 		}
 	}
-	t.Errorf("want %s with the advice %q, got %+v: %s", a.bug, a.toDo, r.report.Bugs(), r.Answer())
+	t.Errorf("want %s with the advice %q, got %+v: %s", a.bug, a.toDo, r.Bugs(), r.Answer())
 }
 
 // expectNoBug tries every fault on the fixed twin, so that a fix which only trades one bug for another fails. The twin
@@ -83,8 +83,8 @@ func (a advised) expectNoBug(t *testing.T) {
 	programs := slices.DeleteFunc(slices.Clone(a.only), func(name string) bool { return slices.Contains(stepping.Kinds, stepping.Kind(name)) })
 	r := a.search(t, " fixed", programs)
 	isLeft := func(c search.Case) bool { return c.Key == a.bug || !c.Identity().IsCommon() }
-	if slices.ContainsFunc(r.report.Faults(), isLeft) || r.ExitCode() == results.ExitInconclusive {
-		t.Errorf("%+v: %s %s", r.report.Bugs(), r.Answer(), r.Notes())
+	if slices.ContainsFunc(r.Faults(), isLeft) || r.ExitCode() == results.ExitInconclusive {
+		t.Errorf("%+v: %s %s", r.Bugs(), r.Answer(), r.Notes())
 	}
 }
 

@@ -68,10 +68,7 @@ func (p *pattern) inspect(s *source, file string, at, end int) *Lock {
 	if p.byHand && !s.meansLock(at, s.text[from:after], file, x.in) {
 		return &Lock{Code: s.text[at:after]}
 	}
-	all := split(strings.TrimLeft(args, "[ "))
-	if ctxValue.MatchString(all[0]) {
-		all = all[1:]
-	}
+	all := splitAfterContext(strings.TrimLeft(args, "[ "))
 	if len(all) > p.key {
 		x.key = all[p.key]
 	}

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -38,10 +39,7 @@ var lexerTime = func(size int) time.Duration { return 5*time.Second + time.Durat
 
 // parse separates code, strings and comments.
 func parse(ext, content string) *source {
-	name := lexerNames[ext]
-	if name == "" {
-		name = languages[ext]
-	}
+	name := cmp.Or(lexerNames[ext], languages[ext])
 	tokens, err := lexers.Get(name).Tokenise(&chroma.TokeniseOptions{State: "root"}, content)
 	if err != nil {
 		panic(err) // the lexer itself is broken

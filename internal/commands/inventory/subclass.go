@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -25,10 +26,7 @@ var (
 
 // subclassesIn returns the classes of a file that have a base class.
 func subclassesIn(file, content string) (all []subclass) {
-	declaration := baseOf[path.Ext(file)]
-	if declaration == nil {
-		declaration = extendsBase
-	}
+	declaration := cmp.Or(baseOf[path.Ext(file)], extendsBase)
 	for {
 		_, rest, found := strings.Cut(content, "class ")
 		if !found {

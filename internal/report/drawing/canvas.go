@@ -57,14 +57,11 @@ func (c *canvas) text(x, y float64, class, words string) {
 	fmt.Fprintf(c, "<text x=\"%s\" y=\"%s\" class=\"%s\">%s</text>\n", px(x), px(y), class, safe(words, maxLetters))
 }
 
-// textInBox writes a text in the middle of a box. It writes nothing and returns false if the box is
-// too narrow.
-func (c *canvas) textInBox(x, w, y float64, class, words string) bool {
-	if textWidth(words) > w-4 {
-		return false
+// textInBox writes a text in the middle of a box, unless the box is too narrow.
+func (c *canvas) textInBox(x, w, y float64, class, words string) {
+	if textWidth(words) <= w-4 {
+		c.text(x+w/2, y, class+" mid", words)
 	}
-	c.text(x+w/2, y, class+" mid", words)
-	return true
 }
 
 // textWidth estimates the width of a text in pixels.

@@ -1,6 +1,7 @@
 package drawing
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -99,10 +100,7 @@ func (p *picture) hatchTargets() {
 			if !slices.Contains(f.Targets, l.name) {
 				continue
 			}
-			words := effectLabels[f.Name]
-			if words == "" {
-				words = f.Name
-			}
+			words := cmp.Or(effectLabels[f.Name], f.Name)
 			p.titled(l.name+" "+words+"; "+strings.Join(f.Proof, "; "), "rect", "x", x, "y", l.y, "width", w, "height", l.h, "fill", "url(#"+p.id+"-hatch)")
 			p.textInBox(x, w, l.y+l.h-4, "halo", words)
 		}
@@ -170,10 +168,7 @@ func spread(all []*badge, apart float64) {
 			b.x = max(b.x, all[i-1].x+apart)
 		}
 	}
-	if n := len(all); n > 0 {
-		for i := n - 1; i >= 0; i-- {
-			limit := width - margin/2 - apart*float64(n-1-i)
-			all[i].x = min(all[i].x, limit)
-		}
+	for i, b := range all {
+		b.x = min(b.x, width-margin/2-apart*float64(len(all)-1-i))
 	}
 }

@@ -124,17 +124,9 @@ func first(names []string, most int, preferred func(string) bool) []string {
 	if len(names) <= most {
 		return names
 	}
-	var some []string
-	for _, n := range names {
-		if preferred(n) && len(some) < most {
-			some = append(some, n)
-		}
-	}
-	for _, n := range names {
-		if !preferred(n) && len(some) < most {
-			some = append(some, n)
-		}
-	}
+	others := slices.DeleteFunc(slices.Clone(names), preferred)
+	wanted := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !preferred(name) })
+	some := append(wanted, others...)[:most]
 	slices.SortFunc(some, func(a, b string) int { return slices.Index(names, a) - slices.Index(names, b) })
 	return some
 }

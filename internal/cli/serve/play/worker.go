@@ -183,24 +183,17 @@ func (c *child) end() {
 
 // startOfOutput keeps the start of the child's standard error, because a crash report begins with
 // the cause.
-type startOfOutput struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
+type startOfOutput struct{ text bytes.Buffer }
 
 const maxOutput = 4096
 
 func (l *startOfOutput) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	l.text.Write(p[:min(len(p), maxOutput-min(l.text.Len(), maxOutput))])
 	return len(p), nil
 }
 
-// line returns the first line.
+// line returns the first line. The child must have ended.
 func (l *startOfOutput) line() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	line, _, _ := strings.Cut(strings.TrimSpace(l.text.String()), "\n")
 	return line
 }

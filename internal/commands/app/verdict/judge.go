@@ -30,7 +30,9 @@ type Stop struct {
 
 // Difference is a value that no serial order gives.
 type Difference struct {
-	What, Serial, Overlapped string
+	What       string `json:"what"`
+	Serial     string `json:"serial"`
+	Overlapped string `json:"overlapped"`
 
 	column string // as in Result.Varying; empty if the difference is not in one column
 }
