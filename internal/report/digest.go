@@ -54,7 +54,7 @@ type Cell struct {
 	System string
 	Guard  string
 	Column string
-	// Mark is safe, violated, inconclusive or error. Text is the text in the matrix.
+	// Mark is safe, violated, inconclusive or error. Text is the text in a table.
 	Mark       string
 	Text       string
 	Unexpected bool
