@@ -36,7 +36,7 @@ func TestHammerCountsUntilCtrlC(t *testing.T) {
 	if err := c.cmd.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
 	}
-	code, row := c.wait(t), regexp.MustCompile(`with a fencing token +yes\n`)
+	code, row := c.wait(t), regexp.MustCompile(`with a fencing token +0\n`)
 	if code != results.ExitInterrupted || !row.MatchString(c.out.String()) {
 		t.Errorf("exit code %d:\n%s%s", code, &c.out, &c.errOut)
 	}

@@ -146,7 +146,7 @@ func TestTheTrendMarksOnlyTheCellThatGotWorse(t *testing.T) {
 		command(t, "run", suite, "--results", root).expect(t, results.ExitExpected)
 	}
 	page := reported(t, root, "--trend")
-	contains(t, "the trend", page, "<h2>Suite locks</h2>", "New: single: restart, broke ")
+	contains(t, "the trend", page, "<h2>Suite locks</h2>", "New: single: restart, two holders ")
 	_, paused, _ := strings.Cut(page, "the holder is paused")
 	paused, restarted, _ := strings.Cut(paused, "a server restarts")
 	if strings.Contains(paused, ">worse<") || strings.Count(restarted, ">worse<") != 1 {
