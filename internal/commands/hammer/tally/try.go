@@ -265,12 +265,23 @@ func (c *analyser) tries(yield func(*fault, time.Duration) bool) {
 	for i, f := range begun {
 		end := c.end()
 		if i+1 < len(begun) {
-			end = begun[i+1].parts[0].Steps[0].T
+			end = c.beginOf(begun[i+1])
 		}
 		if !yield(f, end) {
 			return
 		}
 	}
+}
+
+// beginOf returns when a try began. A stretched hold keeps the rivals waiting even before its fault strikes.
+func (c *analyser) beginOf(f *fault) time.Duration {
+	first := f.parts[0].Steps[0].T
+	if f.hold() == Stretched && f.tookEffect() && !c.isRandom {
+		if g := f.holder(c.lock.Grants); g != nil {
+			return min(first, g.Got())
+		}
+	}
+	return first
 }
 
 // countTries adds the result of each try, and marks in the plot where the work was down or stuck.
