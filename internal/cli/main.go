@@ -75,7 +75,7 @@ func run(args []string) int {
 const sameSignal = 500 * time.Millisecond
 
 // interruptible returns a context that the first signal cancels, so that the program can clean up.
-// A later signal ends the program and its children at once.
+// A later signal ends the program and its children at once. A lack of memory cancels it, too.
 func interruptible() (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	// Catch SIGPIPE, so that the program continues if the reader of its output ends, as in chaos run |
@@ -89,6 +89,7 @@ func interruptible() (context.Context, func()) {
 		time.Sleep(sameSignal)
 		signal.Reset(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	}()
+	keepWithinMemory(cancel)
 	return exit.Refusable(ctx), func() { cancel(nil) }
 }
 

@@ -4,10 +4,8 @@ package cgroup
 
 import (
 	"io/fs"
-	"math"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -32,26 +30,4 @@ func Dirs(root fs.FS, controller string) (dirs []string) {
 		dirs = append(dirs, top)
 	}
 	return dirs
-}
-
-// Memory returns how many bytes this process may use: what the machine has available, or the lowest limit of its
-// groups. It is math.MaxInt64 if the system tells neither.
-func Memory(root fs.FS) int64 {
-	least := int64(math.MaxInt64)
-	lower := func(file, label string, unit int64) {
-		text, _ := fs.ReadFile(root, file) // a missing file sets no limit, and neither does "max"
-		_, rest, _ := strings.Cut(string(text), label)
-		if words := strings.Fields(rest); len(words) > 0 {
-			if n, err := strconv.ParseInt(words[0], 10, 64); err == nil {
-				least = min(least, n*unit)
-			}
-		}
-	}
-	lower("proc/meminfo", "MemAvailable:", 1024)
-	for _, dir := range Dirs(root, "memory") {
-		lower(dir+"/memory.max", "", 1)
-		lower(dir+"/memory.high", "", 1) // above it, the kernel nearly stops the process
-		lower(dir+"/memory.limit_in_bytes", "", 1)
-	}
-	return least
 }

@@ -24,6 +24,10 @@ func TestMemory(t *testing.T) {
 			"proc/meminfo": machine, "proc/self/cgroup": "0::/slice/job\n",
 			"sys/fs/cgroup/slice/job/memory.max": "7000\n", "sys/fs/cgroup/slice/job/memory.high": "max\n", "sys/fs/cgroup/slice/memory.high": "4000\n",
 		}, 4000},
+		"ulimit -d, of which the program has taken a part": {map[string]string{
+			"proc/meminfo": machine, "proc/self/status": "VmData:\t 2 kB\nRssAnon:\t 1 kB\n",
+			"proc/self/limits": "Max file size  unlimited  unlimited  bytes\nMax data size  5000  unlimited  bytes\n",
+		}, 5000 - 2048},
 		"version 1, with the path on the host": {map[string]string{
 			"proc/meminfo": machine, "proc/self/cgroup": "5:cpu,cpuacct:/a\n4:memory:/docker/b\n",
 			"sys/fs/cgroup/memory/memory.limit_in_bytes": "6000\n", "sys/fs/cgroup/memory/a/memory.limit_in_bytes": "1\n",

@@ -17,6 +17,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"sync"
+	"syscall"
 
 	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/sys/subprocess"
@@ -72,6 +73,8 @@ func run(ctx context.Context, args []string, in io.Reader, out io.Writer, stop o
 	report, unread := io.ReadAll(crashed)
 	err = cmd.Wait()
 	switch ended, exited := errors.AsType[*exec.ExitError](err); {
+	case bytes.Contains(report, []byte("out of memory")), bytes.Contains(report, []byte("cannot allocate memory")):
+		return 0, errors.New("out of memory: the simulation needs more than its limit allows")
 	case len(report) > 0:
 		line, _, _ := bytes.Cut(report, []byte("\n"))
 		return 0, fmt.Errorf("the simulation crashed: %s. This is a bug in chaos. Please report it with the command and the output above", bytes.TrimSpace(line))
@@ -79,6 +82,8 @@ func run(ctx context.Context, args []string, in io.Reader, out io.Writer, stop o
 		return ended.ExitCode(), nil
 	case err != nil && ctx.Err() != nil: // the signal ended the child before it could handle it
 		return 0, context.Cause(ctx)
+	case exited && ended.Sys().(syscall.WaitStatus).Signal() == syscall.SIGKILL:
+		return 0, errors.New("the simulation was killed. The kernel does that if the machine or the container runs out of memory")
 	case err != nil || unread != nil:
 		return 0, fmt.Errorf("the simulation ended: %w", errors.Join(err, unread))
 	}
