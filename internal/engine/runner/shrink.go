@@ -91,7 +91,9 @@ func (k *Shrinker) Shrink(ctx context.Context, s *scenario.Scenario) error {
 	k.foundAt = shown[slices.IndexFunc(shown, k.wanted)].at
 	k.best = first
 	k.withoutTimeLimit()
+	k.smallerCrowd()
 	k.oneFault()
+	k.smallerCrowd()
 	k.smallest()
 	k.rounder()
 	k.plainSeed()

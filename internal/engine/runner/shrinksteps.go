@@ -73,6 +73,27 @@ func (k *Shrinker) withoutTimeLimit() {
 	}
 }
 
+// smallerCrowd makes each later try cheap. It gives the faults of a crowd to a few hosts, because to remove the last host
+// would remove its faults, too.
+func (k *Shrinker) smallerCrowd() {
+	for few := 5; 2*few <= k.best.Hosts; few *= 2 {
+		s, names := k.withFaults(slices.Clone(k.best.Faults)), k.best.HostNames()
+		s.Hosts = few
+		for i, f := range s.Faults {
+			s.Faults[i].Hosts = nil
+			for _, host := range f.Hosts {
+				if n := slices.Index(names, host); n >= 0 {
+					host = names[n%few]
+				}
+				if !slices.Contains(s.Faults[i].Hosts, host) {
+					s.Faults[i].Hosts = append(s.Faults[i].Hosts, host)
+				}
+			}
+		}
+		k.tryKeep(s)
+	}
+}
+
 // fewerFaults is delta debugging over the faults: it removes halves, then quarters, down to single
 // faults. See Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002).
 func (k *Shrinker) fewerFaults() {
