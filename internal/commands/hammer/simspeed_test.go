@@ -4,61 +4,17 @@ import (
 	"bytes"
 	"context"
 	"net"
-	"os/exec"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/sys/subprocess"
 	"lockchaos/internal/testkit/testtier"
 )
 
-const (
-	randomCall   = "hammer --faults random --on sim --guard none"
-	longSettings = " --on sim --ttl 30s --work 2s --down-after 30s"
-)
-
-// cost is what a program has used, with its children.
-type cost struct {
-	wall, processor time.Duration
-	memory          float64
-}
-
-func costOf(b *testing.B, program, args string) cost {
-	cmd := exec.CommandContext(b.Context(), program, append(strings.Fields(args), "--results", b.TempDir())...)
-	cmd.SysProcAttr = subprocess.Attributes()
-	start := time.Now()
-	if out, err := cmd.CombinedOutput(); err != nil {
-		b.Errorf("%s: %v\n%s", cmd, err, out)
-		return cost{}
-	}
-	ended := cmd.ProcessState
-	return cost{time.Since(start), ended.UserTime() + ended.SystemTime(), float64(ended.SysUsage().(*syscall.Rusage).Maxrss)}
-}
-
-// BenchmarkSimulatedCalls reports each cost as a share of that of the program in the environment variable EARLIER. The two
-// run at the same time, because the load of a machine changes their processor time by a third.
-func BenchmarkSimulatedCalls(b *testing.B) {
-	earlier, program := testtier.Hammer.Required(b, "EARLIER"), testtier.Program(b)
-	for _, c := range [][2]string{{"random", randomCall}, {"cells", "hammer" + longSettings}, {"versus", "versus --locks sentinel,redlock" + longSettings}} {
-		b.Run(c[0], func(b *testing.B) {
-			var then cost
-			var other sync.WaitGroup
-			other.Go(func() { then = costOf(b, earlier, c[1]) })
-			now := costOf(b, program, c[1])
-			other.Wait()
-			b.ReportMetric(0, "ns/op")
-			b.ReportMetric(now.processor.Seconds(), "s")
-			b.ReportMetric(now.processor.Seconds()/then.processor.Seconds(), "processor")
-			b.ReportMetric(now.memory/then.memory, "memory")
-		})
-	}
-}
+const randomCall = "hammer --faults random --on sim --guard none"
 
 func TestTenTimesTheRoundsNeedNoMoreMemory(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
@@ -68,15 +24,6 @@ func TestTenTimesTheRoundsNeedNoMoreMemory(t *testing.T) {
 	if short, long := memory("20m"), memory("200m"); long > short*5/4 { // the garbage collector decides the peak within a quarter
 		t.Errorf("the long call needs %d MB, and the short one %d MB", long, short)
 	}
-}
-
-// BenchmarkTwoProcessors reports their wall time as a share of that of one.
-func BenchmarkTwoProcessors(b *testing.B) {
-	testtier.In(b, testtier.Hammer)
-	program := testtier.Program(b)
-	one, two := costOf(b, program, randomCall+" --jobs 1"), costOf(b, program, randomCall+" --jobs 2")
-	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(two.wall.Seconds()/one.wall.Seconds(), "wall")
 }
 
 // BenchmarkBesideTheClients reports the speed of random rounds as a share of their limit. That is the speed at which the
