@@ -104,6 +104,27 @@ func (s *Schedule) Idle() time.Duration {
 	return max(0, time.Since(since))
 }
 
+// Lull returns for how long nothing will happen from now on, until the next fault or the time end of the run. It leaves a
+// margin before that, and is 0 until the work has resumed and a margin has passed since the last fault.
+func (s *Schedule) Lull(margin, end time.Duration) time.Duration {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if since, _ := s.calmSince(); !s.hasResumed() || time.Since(since) < margin {
+		return 0
+	}
+	for _, f := range s.faults {
+		if !isClosed(f.ended) {
+			end = min(end, f.spec.From.At)
+		}
+	}
+	return max(0, end-margin-time.Since(s.began))
+}
+
+// IsWatching reports whether a fault is active whose outage is measured.
+func (s *Schedule) IsWatching() bool {
+	return slices.ContainsFunc(s.faults, func(f *scheduledFault) bool { return f.spec.Watch && isClosed(f.started) && !isClosed(f.ended) })
+}
+
 // calmSince returns the end of the last fault, or of the work of its holder. mu is held.
 func (s *Schedule) calmSince() (since time.Time, isCalm bool) {
 	since = s.began

@@ -31,7 +31,7 @@ type Meter struct {
 	done   map[*facts.Grant]facts.Periods // the work of each grant that ended a job
 	// working is the work of all holders. taken also has the usual handovers.
 	working, taken facts.Periods
-	longestRetry   time.Duration
+	longestRetry   time.Duration // in which a refused worker slept, and no other one tried
 	refusesAtOnce  bool
 }
 
@@ -46,13 +46,14 @@ func New(r *facts.Run, l *facts.Lock, mayOverrun bool) *Meter {
 	}
 	slices.Sort(m.struck)
 	tries, refusals := map[string][]*facts.Op{}, []time.Duration(nil)
+	var asked time.Duration // until when any worker has asked
 	for _, o := range l.Acquires {
 		own := tries[o.Call.Host]
 		if n := len(own); n > 0 && own[n-1].Result() == history.Refused {
-			m.longestRetry = max(m.longestRetry, o.Call.T-own[n-1].Ret.T)
+			m.longestRetry = max(m.longestRetry, o.Call.T-asked)
 			refusals = append(refusals, own[n-1].Took())
 		}
-		tries[o.Call.Host] = append(own, o)
+		tries[o.Call.Host], asked = append(own, o), max(asked, r.ReturnTime(o))
 	}
 	m.Workers, m.refusesAtOnce = len(tries), refusals != nil && Median(refusals) <= roundTrip
 	m.findWork(l, mayOverrun)

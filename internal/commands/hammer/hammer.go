@@ -130,6 +130,7 @@ func Plan(o Options) (*Call, error) {
 	if s.For == 0 {
 		c.isOneCycle = true
 		c.result.Settings.For = c.defaultLength()
+		c.result.Settings.FastForward = c.mayFastForward()
 	}
 	for _, l := range c.locks {
 		if err := c.addLock(l, o); err != nil {

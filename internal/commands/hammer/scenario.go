@@ -86,7 +86,7 @@ func (c *Call) addTimeLimits(s *scenario.Scenario, l *lock, r round) {
 		s.Deadline += f.Most
 	}
 	if c.workload.Size == nil { // other data is full after a few writes
-		s.Workload.Recover = locks.Duration(patience)
+		s.Workload.Recover, s.Workload.FastForward = locks.Duration(patience), set.FastForward
 		s.Deadline += locks.Duration(time.Duration(len(r.faults)) * patience)
 	}
 }

@@ -48,6 +48,14 @@ func (c *Call) fitTempoToMachine() {
 	}
 }
 
+// mayFastForward reports whether a table of the simulation is worth leaving out tries. Its cost grows with the workers and
+// with the lease. Without faults, each try is a chance for a race.
+func (c *Call) mayFastForward() bool {
+	s := c.result.Settings
+	isCostly := time.Duration(s.Workers)*s.TTL > 2*usualWorkers*time.Second
+	return c.result.World == scenario.Simulation && len(c.kinds) > 0 && c.workload.Size == nil && isCostly
+}
+
 // retries spreads some times around their mean. Equal ones would split Redlock's votes again and again.
 func retries(mean time.Duration) (all scenario.Times) {
 	for _, percent := range []time.Duration{100, 71, 127, 89, 113, 79, 121} {

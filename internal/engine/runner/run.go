@@ -138,6 +138,9 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 	if r.isBlock {
 		live.renewals = &renewals{ttl: r.Scenario.Lock.TTL.D(), idleSince: map[string]history.Event{}}
 		rec.OnEvent = live.renewals.see
+	} else if r.Scenario.Workload.FastForward && r.World == scenario.Simulation {
+		live.refusals = newRefusals(r.Scenario)
+		rec.OnEvent = live.refusals.see
 	}
 	err = live.run(ctx)
 	if sim, ok := c.(interface{ Unsupported() error }); ok && sim.Unsupported() != nil {
@@ -224,6 +227,7 @@ type activeRun struct {
 	closing  chan struct{}
 	fence    *fence    // nil unless the guard checks tokens
 	renewals *renewals // nil unless the runner counts the leases
+	refusals *refusals // nil without the key fast_forward
 }
 
 func (l *activeRun) run(ctx context.Context) error {
@@ -344,7 +348,7 @@ func (l *activeRun) work(ctx context.Context) error {
 			defer wg.Done()
 			s.pace(0)
 			for again := true; again; again = l.restarted(ctx, s) {
-				more := l.inTempo(ctx, began, l.anotherRound(began))
+				more := l.inTempo(ctx, i, began, l.anotherRound(began))
 				if l.Pilot != nil {
 					more = s.follow(ctx, began, l.Pilot(i))
 				}

@@ -197,6 +197,8 @@ type Workload struct {
 	Beat locks.Duration `yaml:"beat,omitempty"`
 	// Limits each worker to one try in this time, on average. Use it to keep the recording of the run small.
 	Spacing locks.Duration `yaml:"spacing,omitempty"`
+	// Lets a simulation [leave out the tries that decide nothing](internals/hammer.md#fast-forward). It needs `recover`.
+	FastForward bool `yaml:"fast_forward,omitempty"`
 	// How long each acquire blocks while it waits for the lock. The lock must have the [ability](search.md#abilities)
 	// `wait`.
 	Wait locks.Duration `yaml:"wait,omitempty"`

@@ -199,6 +199,7 @@ func (s *Scenario) validateWorkload() *problem {
 		w.Retry.atLeast(1, "workload.retry", "above 0"),
 		must(w.Recover >= 0, "workload.recover", "%s, expected above 0", w.Recover),
 		must(w.Recover == 0 || s.Hosts > 1 && s.Threads == 0, "workload.recover", "it needs at least two hosts, and no threads"),
+		must(!w.FastForward || w.Recover > 0, "workload.fast_forward", "it needs workload.recover"),
 		must(w.Beat >= 0, "workload.beat", "%s, expected 0 or more", w.Beat),
 		must(w.Spacing >= 0, "workload.spacing", "%s, expected 0 or more", w.Spacing),
 		s.validateAbilities(),

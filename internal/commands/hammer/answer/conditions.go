@@ -36,6 +36,9 @@ func (t table) conditions() []string {
 		all = append(all, "The --work can outlast the lease. Unless the lock renews it, that worker then works beside the next holder, without any fault. "+
 			"Our workers check their lease and skip the write, so the table does not count that.")
 	}
+	if s.FastForward {
+		all = append(all, "To save time, the simulated workers rest between two faults, and skip the tries that would be refused again. With --for, they do not.")
+	}
 	return slices.Concat(all, t.slowerWorkers(), t.byValue(t.slowerTry), []string{onAddedTokens(t.r)}, t.onBareMajorities())
 }
 

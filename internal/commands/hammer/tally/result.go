@@ -80,9 +80,11 @@ type Settings struct {
 	WantedRetry time.Duration `json:"wanted_retry,omitempty"`
 	// Spacing is the least mean time between two tries of a worker.
 	Spacing time.Duration `json:"spacing,omitempty"`
-	For     time.Duration `json:"for"`
-	Every   time.Duration `json:"every,omitempty"`
-	Seed    int64         `json:"seed"`
+	// FastForward is set if the simulation left out the tries that decide nothing.
+	FastForward bool          `json:"fast_forward,omitempty"`
+	For         time.Duration `json:"for"`
+	Every       time.Duration `json:"every,omitempty"`
+	Seed        int64         `json:"seed"`
 	// Keys is the number of locks in the year, if the user gave it. The table has one.
 	Keys int `json:"keys,omitempty"`
 	// Cores are the assumed cores of a worker, if the user gave them.

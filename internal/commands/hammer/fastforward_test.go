@@ -1,0 +1,90 @@
+package hammer
+
+import (
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"lockchaos/internal/cluster/sim/vtime"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/testkit/testtier"
+)
+
+// tableAt simulates the table of a call without its year. It also returns the number of tries.
+func tableAt(t *testing.T, o Options, isFast bool) (r *tally.Result, tries int) {
+	c, err := Plan(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.year, c.result.Settings.FastForward = nil, isFast
+	batch, _ := c.Batch()
+	batch.Dir, batch.World, batch.Jobs, batch.Around = t.TempDir(), runner.Simulated, 1, func(run func()) { vtime.Bubble(t, run) }
+	if done, err := c.Run(t.Context(), batch, io.Discard, 0); !done || err != nil {
+		t.Fatal(done, err)
+	}
+	for _, row := range c.result.Rows {
+		tries += row.Acquires
+	}
+	return c.result, tries
+}
+
+// compareWithFullPace expects the same outcome of each fault, and the same outage within a quarter or three seconds.
+func compareWithFullPace(t *testing.T, o Options) (shareOfTries float64) {
+	full, all := tableAt(t, o, false)
+	fast, tries := tableAt(t, o, true)
+	for i, l := range full.Locks() {
+		for _, k := range full.Kinds() {
+			want, got := l.Cell(k), fast.Locks()[i].Cell(k)
+			outcome := want.Worst()
+			a, b := want.With(outcome).Sum().Longest, got.With(outcome).Sum().Longest
+			if got.Worst() != outcome {
+				t.Errorf("%s, %s: %s, and at the full pace %s", l.Rows[0].Lock, k.Name, got.Worst(), outcome)
+			} else if (outcome == tally.Back || outcome == tally.Down) && (a-b).Abs() > max(a/4, 3*time.Second) {
+				t.Errorf("%s, %s: %s for %s, and at the full pace for %s", l.Rows[0].Lock, k.Name, outcome, b, a)
+			}
+		}
+	}
+	t.Logf("%d of %d tries", tries, all)
+	return float64(tries) / float64(all)
+}
+
+func TestFastForwardLeavesOutMostTries(t *testing.T) {
+	o := unguarded("pause,holder-crash,restart,crash", "single")
+	o.TTL, o.Work, o.Workers = 10*time.Second, "200ms", 10
+	o.Guards = Defaults().Guards
+	if share := compareWithFullPace(t, o); share > 0.2 {
+		t.Errorf("%.2f of the tries are left", share)
+	}
+}
+
+func TestFastForwardShowsTheCollapseOfACrowd(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	o := unguarded("server-pause", "redlock:fail_fast=true:context_timeout=true:clean_up=true", "redlock:hardened")
+	o.TTL, o.Workers = 4*time.Second, 50
+	r, _ := tableAt(t, o, true)
+	cleanUp, recipe := r.Locks()[0].Cell(plan.ServerPause).WorstWork(), r.Locks()[1].Cell(plan.ServerPause).WorstWork()
+	if cleanUp != tally.Down || recipe != tally.Held {
+		t.Errorf("with clean_up: %s, with the recipe: %s", cleanUp, recipe)
+	}
+}
+
+func TestFastForwardKeepsEachCell(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	for seed := range uint64(10) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		o := unguarded("", "sentinel", "single", "redlock")
+		if seed%3 == 2 {
+			o.Locks = []string{"sentinel:hardened", "redlock:hardened"}
+		}
+		o.Seed, o.TTL, o.Workers = int64(1+seed), time.Duration(3+rng.IntN(18))*time.Second, 3+rng.IntN(12)
+		o.Work, o.Rest = fmt.Sprintf("%dms", 50+rng.IntN(600)), time.Duration(50+rng.IntN(500))*time.Millisecond
+		o.DownAfter = time.Duration(rng.IntN(4)) * 5 * time.Second
+		t.Run(fmt.Sprintf("%d/ttl=%s,workers=%d,work=%s,rest=%s,down-after=%s", seed, o.TTL, o.Workers, o.Work, o.Rest, o.DownAfter), func(t *testing.T) {
+			compareWithFullPace(t, o)
+		})
+	}
+}
