@@ -223,12 +223,7 @@ func givenUp(r *facts.Run) int64 {
 
 // hasWrite reports whether the resource answered a write, or the guard refused a read.
 func hasWrite(effects []facts.Effect) bool {
-	for _, e := range effects {
-		if e.Do == history.Write || !e.OK {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(effects, func(e facts.Effect) bool { return e.Do == history.Write || !e.OK })
 }
 
 func (d *detector) doubtFaults() {

@@ -17,9 +17,6 @@ type Options struct {
 	MaxFindings int
 	// From and To limit the findings and incidents to a period of a long run, if To is set. The oracles still judge the whole run.
 	From, To time.Duration
-	// DemandMonotonic lets no jump of a host's wall clock excuse a client, which can count on the monotonic clock.
-	// The random faults of a hammer always demand that.
-	DemandMonotonic bool
 }
 
 // Judge judges a history with the default Options. The same history always gives the same verdict.
@@ -60,7 +57,7 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 		v.Unused = unused(r)
 	}
 	d := &detector{r: r, faultOps: v.Faults, reports: reports, maxPairs: maxPairs * o.MaxFindings}
-	j := &judge{r: r, limit: o.MaxFindings, demandsMonotonic: o.DemandMonotonic || slices.ContainsFunc(r.Faults, isRandom)}
+	j := &judge{r: r, limit: o.MaxFindings, demandsMonotonic: slices.ContainsFunc(r.Faults, isRandom)}
 	j.attribute(o.within(d.detect(rules, runRules)))
 	j.word(v)
 	v.Incidents = slices.DeleteFunc(j.incidents(), func(x Incident) bool { return o.To > 0 && (x.At > o.To || x.Until < o.From) })
@@ -95,7 +92,9 @@ func cannotExtend(r *facts.Run) bool {
 
 // judge holds the state of the passes after detect: attribute and word.
 type judge struct {
-	demandsMonotonic bool // see Options
+	// demandsMonotonic lets no jump of a host's wall clock excuse a client, which can count on the monotonic clock.
+	// The random faults of a hammer demand that.
+	demandsMonotonic bool
 
 	r         *facts.Run
 	limit     int

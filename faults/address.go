@@ -94,15 +94,14 @@ func (f *movedAddress) Start(ctx context.Context) (string, error) {
 	return proof + "; " + arrived, err
 }
 
-func (f *movedAddress) find(ctx context.Context) error {
+func (f *movedAddress) find(ctx context.Context) (err error) {
 	if c, ok := f.c.(interface{ Address() cluster.Address }); ok {
 		f.address = c.Address()
 	}
-	g, err := groupOf(f.c)
-	if err != nil || f.address == nil {
+	if f.address == nil {
 		return errors.New("this world has no servers behind one address")
 	}
-	f.old, err = g.Master(ctx)
+	f.old, err = f.c.Master(ctx)
 	return err
 }
 

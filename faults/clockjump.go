@@ -44,7 +44,7 @@ func drawJump(d *drawer, s *Spec) {
 
 func newJump(c Controls, s Spec, _ string) Fault {
 	if len(s.Hosts) > 0 {
-		return instant{s.Hosts, func(ctx context.Context, h string) (string, error) { return jumpHostClock(ctx, c, h, s.By.D()) }}
+		return instant{s.Hosts, func(ctx context.Context, h string) (string, error) { return c.JumpHostClock(ctx, h, s.By.D()) }}
 	}
 	return instant{s.Nodes, func(ctx context.Context, n string) (string, error) { return c.JumpClock(ctx, n, s.By.D()) }}
 }

@@ -43,9 +43,9 @@ func checkRate(s Spec) error {
 // correction.
 func newRate(c Controls, s Spec, _ string) Fault {
 	if len(s.Hosts) > 0 {
-		start := func(ctx context.Context, h string) (string, error) { return setHostClockRate(ctx, c, h, s.Rate) }
+		start := func(ctx context.Context, h string) (string, error) { return c.SetHostClockRate(ctx, h, s.Rate) }
 		return lasting{instant{s.Hosts, start}, func(ctx context.Context, h string) (string, error) {
-			proof, err := setHostClockRate(ctx, c, h, 1)
+			proof, err := c.SetHostClockRate(ctx, h, 1)
 			return s.owner.unlessKilled(h, proof, err)
 		}}
 	}

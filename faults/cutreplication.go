@@ -32,10 +32,7 @@ type replicationCut struct {
 const replicationProbe = "lockchaos:replication"
 
 func (f *replicationCut) Start(ctx context.Context) (string, error) {
-	g, err := groupOf(f.c)
-	if err != nil {
-		return "", err
-	}
+	g := group{f.c}
 	master, err := g.Master(ctx)
 	if err != nil {
 		return "", err
@@ -99,10 +96,7 @@ func (f *replicationCut) Heal(ctx context.Context) (string, error) {
 	if f.links == nil { // the fault never started
 		return "nothing was cut", nil
 	}
-	g, err := groupOf(f.c)
-	if err != nil {
-		return "", err
-	}
+	g := group{f.c}
 	if err := f.links.lift(ctx); err != nil {
 		return "", err
 	}

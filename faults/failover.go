@@ -59,10 +59,7 @@ type failedOver struct {
 }
 
 func (f *failedOver) Start(ctx context.Context) (string, error) {
-	g, err := groupOf(f.c)
-	if err != nil {
-		return "", err
-	}
+	g := group{f.c}
 	old, err := g.Master(ctx)
 	if err != nil {
 		return "", err
@@ -190,11 +187,8 @@ func (f *failedOver) pairsToCut() [][2]string {
 	return crossing(with, slices.Concat(f.spec.members.hosts, f.spec.members.nodes), f.spec.members.nodes)
 }
 
-func (f *failedOver) Heal(ctx context.Context) (string, error) {
-	g, err := groupOf(f.c)
-	if err != nil {
-		return "", err
-	}
+func (f *failedOver) Heal(ctx context.Context) (_ string, err error) {
+	g := group{f.c}
 	if f.oldMaster == "" {
 		return "there was no master", nil
 	}

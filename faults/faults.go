@@ -135,6 +135,7 @@ type Controls interface {
 	cluster.ClockControl
 	cluster.Commander
 	cluster.Conditions
+	cluster.Failovers
 	Link(host, node string) cluster.Link
 }
 

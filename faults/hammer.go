@@ -99,33 +99,23 @@ func (d *drawer) spec(k Kind, at, long time.Duration) (Spec, bool) {
 	s.Most = locks.Duration(max(DefaultMost, 2*long))
 	switch {
 	case k.Link():
-		near, nodes := d.drawSubset(d.sources), d.drawSubset(d.nodes)
-		if len(nodes) == 1 { // there is no link from a node to itself
-			near = slices.DeleteFunc(near, func(n string) bool { return n == nodes[0] })
+		s.Hosts, s.Nodes = d.drawSubset(d.sources), d.drawSubset(d.nodes)
+		if len(s.Nodes) == 1 { // there is no link from a node to itself
+			s.Hosts = slices.DeleteFunc(s.Hosts, func(n string) bool { return n == s.Nodes[0] })
 		}
-		s.Hosts, s.Nodes = near, nodes
-		d.drawKeys(k, &s)
-		return s, len(near) > 0
 	case k.Hosts:
 		s.Hosts = d.drawTarget(d.hosts, at, at+long)
-		d.drawKeys(k, &s)
-		return s, s.Hosts != nil
 	default:
 		nodes := d.nodes
-		if k.Data { // a Sentinel stores no keys, and only its name begins with s
-			nodes = slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n[0] == 's' })
+		if k.Data { // a Sentinel stores no keys
+			nodes = slices.DeleteFunc(slices.Clone(nodes), isSentinel)
 		}
 		s.Nodes = d.drawTarget(nodes, at, at+long)
-		d.drawKeys(k, &s)
-		return s, s.Nodes != nil
 	}
-}
-
-// drawKeys draws values for the keys that only this kind accepts.
-func (d *drawer) drawKeys(k Kind, s *Spec) {
-	if k.draw != nil {
-		k.draw(d, s)
+	if k.draw != nil { // the keys that only this kind accepts
+		k.draw(d, &s)
 	}
+	return s, len(s.Hosts) > 0 || !k.Hosts && s.Nodes != nil
 }
 
 func drawDirection(d *drawer, s *Spec) {

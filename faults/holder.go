@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/internal/cluster"
 	"lockchaos/internal/history"
 	"lockchaos/internal/sys/concurrent"
 )
@@ -223,10 +222,8 @@ func (s *Schedule) aim(f *scheduledFault) error {
 
 // holder returns the master of a group, or else the node of mostVotes.
 func (s *Schedule) holder(ctx context.Context, f *scheduledFault) (string, error) {
-	if g, ok := s.controls.(cluster.Failovers); ok {
-		if master, err := g.Master(ctx); err == nil { // the error means that the nodes have no master
-			return master, nil
-		}
+	if master, err := s.controls.Master(ctx); err == nil { // the error means that the nodes have no master
+		return master, nil
 	}
 	node, _, err := s.mostVotes(ctx, f)
 	return node, err

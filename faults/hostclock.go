@@ -1,12 +1,8 @@
 package faults
 
 import (
-	"context"
-	"errors"
 	"slices"
-	"time"
 
-	"lockchaos/internal/cluster"
 	"lockchaos/internal/history"
 )
 
@@ -29,22 +25,6 @@ func Of(s Spec) (Kind, bool) {
 		k.holds = append(slices.Clone(k.holds), clockSpeed)
 	}
 	return k, known
-}
-
-var errNoHostClocks = errors.New("this world cannot set the clock of a host")
-
-func jumpHostClock(ctx context.Context, c Controls, host string, by time.Duration) (string, error) {
-	if clocks, ok := c.(cluster.HostClocks); ok {
-		return clocks.JumpHostClock(ctx, host, by)
-	}
-	return "", errNoHostClocks
-}
-
-func setHostClockRate(ctx context.Context, c Controls, host string, rate float64) (string, error) {
-	if clocks, ok := c.(cluster.HostClocks); ok {
-		return clocks.SetHostClockRate(ctx, host, rate)
-	}
-	return "", errNoHostClocks
 }
 
 // unlessKilled ignores the error at the end of a fault, if another fault has killed the host.

@@ -25,12 +25,11 @@ type movingSlot struct {
 }
 
 func (f *movingSlot) Start(ctx context.Context) (string, error) {
-	g, err := groupOf(f.c)
 	shards, ok := f.c.(cluster.Shards)
-	if err != nil || !ok {
+	if !ok {
 		return "", errors.New("this world has no Redis Cluster")
 	}
-	master, err := g.Master(ctx)
+	master, err := f.c.Master(ctx)
 	if err != nil {
 		return "", err
 	}

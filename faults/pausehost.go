@@ -21,13 +21,13 @@ func newHostPause(c Controls, s Spec, _ string) Fault {
 		if err != nil || !s.Suspend {
 			return proof, err
 		}
-		stopped, err := setHostClockRate(ctx, c, h, 0)
+		stopped, err := c.SetHostClockRate(ctx, h, 0)
 		return proof + ", and " + stopped, err
 	}
 	resume := func(ctx context.Context, h string) (string, error) {
 		var errClock error
 		if s.Suspend {
-			_, errClock = setHostClockRate(ctx, c, h, 1)
+			_, errClock = c.SetHostClockRate(ctx, h, 1)
 		}
 		proof, err := c.ResumeHost(ctx, h)
 		return s.owner.unlessKilled(h, proof, cmp.Or(err, errClock))

@@ -65,10 +65,8 @@ func (s *Schedule) Rest(ctx context.Context, host string, granted time.Time, len
 	if i < 0 || length == 0 {
 		return concurrent.Sleep(ctx, length)
 	}
-	over := time.NewTimer(length)
-	defer over.Stop()
 	select {
-	case <-over.C:
+	case <-time.After(length):
 	case <-s.faults[i].started:
 	case <-ctx.Done():
 	}
@@ -160,10 +158,8 @@ func (s *Schedule) mustWait(f *scheduledFault) bool {
 // if the run or the fault ended first.
 func (s *Schedule) awaitEnd(f *scheduledFault, longest time.Duration) bool {
 	deadline := time.Now().Add(longest)
-	limit := time.NewTimer(longest)
-	defer limit.Stop()
 	select {
-	case <-limit.C:
+	case <-time.After(longest):
 		return true
 	case <-f.outlived:
 		return s.sleep(min(f.spec.Linger.D(), time.Until(deadline)), f.ended)

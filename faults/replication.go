@@ -8,24 +8,11 @@ import (
 	"strconv"
 	"time"
 
-	"lockchaos/internal/cluster"
 	"lockchaos/internal/protocol/resp"
 )
 
 // group is a master with its replicas and Sentinels.
-type group struct {
-	Controls
-	cluster.Failovers
-}
-
-// groupOf returns an error in a world without failovers.
-func groupOf(c Controls) (group, error) {
-	f, ok := c.(cluster.Failovers)
-	if !ok {
-		return group{}, fmt.Errorf("this world has no replicas and no Sentinels")
-	}
-	return group{c, f}, nil
-}
+type group struct{ Controls }
 
 // replication is the replication state that a node reports.
 type replication struct {

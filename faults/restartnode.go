@@ -2,10 +2,8 @@ package faults
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
-	"lockchaos/internal/cluster"
 	"lockchaos/internal/history"
 )
 
@@ -40,15 +38,11 @@ func checkDown(s Spec) error {
 type losingDisks struct{ Controls }
 
 func (c losingDisks) CrashNode(ctx context.Context, name string) (string, error) {
-	disks, ok := c.Controls.(cluster.Replacing)
-	if !ok {
-		return "", errors.New("this world cannot remove the disk of a server")
-	}
 	down, err := c.Controls.CrashNode(ctx, name)
 	if err != nil || down == "" {
 		return "", err
 	}
-	empty, err := disks.EmptyNode(ctx, name)
+	empty, err := c.EmptyNode(ctx, name)
 	return down + ", " + empty, err
 }
 

@@ -215,10 +215,8 @@ func (s *Schedule) paceFault(f *scheduledFault) bool {
 
 // sleep waits for a time. It returns false if the run or the fault ended first.
 func (s *Schedule) sleep(d time.Duration, over <-chan struct{}) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
-	case <-t.C:
+	case <-time.After(d):
 		return true
 	case <-over:
 		return false
@@ -340,8 +338,7 @@ func (s *Schedule) awaitOrder(ctx context.Context, o Order) (bool, error) {
 	if o.After.Timed {
 		return s.sleep(o.After.At-time.Since(s.began), nil), ctx.Err()
 	}
-	limit := time.NewTimer(o.limit())
-	defer limit.Stop()
+	limit := time.After(o.limit())
 	p := o.After.Point
 	nth := p.Nth
 	p.Nth = 0
@@ -354,7 +351,7 @@ func (s *Schedule) awaitOrder(ctx context.Context, o Order) (bool, error) {
 		}
 		select {
 		case <-changed:
-		case <-limit.C:
+		case <-limit:
 			return false, nil
 		case <-ctx.Done():
 			return false, ctx.Err()

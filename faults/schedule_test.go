@@ -191,8 +191,8 @@ func everyKind(t *testing.T) []Spec {
 	}
 	specs := parse(t, text).Faults
 	for i, k := range simulatedKinds() {
-		if k.Check(specs[i]) != nil {
-			(&drawer{rng: rand.New(rand.NewPCG(1, 1)), busy: map[string]time.Duration{}}).drawKeys(k, &specs[i])
+		if k.Check(specs[i]) != nil && k.draw != nil {
+			k.draw(&drawer{rng: rand.New(rand.NewPCG(1, 1)), busy: map[string]time.Duration{}}, &specs[i])
 		}
 	}
 	return specs

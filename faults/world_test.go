@@ -334,3 +334,16 @@ func (w *world) playAll(ctx context.Context, s *Schedule, hosts []string) {
 }
 
 func has(steps []string, step string) bool { return slices.Contains(steps, step) }
+
+// The tests of the runner cover these controls.
+func (*world) OnSwitch(func(sentinel, master string)) {}
+
+func (*world) EmptyNode(context.Context, string) (string, error) { return "", errors.ErrUnsupported }
+
+func (*world) JumpHostClock(context.Context, string, time.Duration) (string, error) {
+	return "", errors.ErrUnsupported
+}
+
+func (*world) SetHostClockRate(context.Context, string, float64) (string, error) {
+	return "", errors.ErrUnsupported
+}

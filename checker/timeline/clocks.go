@@ -37,9 +37,7 @@ func clocks(r *facts.Run, t *Timeline) []Clock {
 	}
 	var some []Clock
 	for _, x := range all {
-		if x.To == 0 {
-			x.To = t.End
-		}
+		x.To = cmp.Or(x.To, t.End)
 		if t.in(x.Interval) && (x.Offset != 0 || x.Rate != 0) && len(some) < maxDrawn {
 			some = append(some, *x)
 		}

@@ -265,12 +265,7 @@ func fill(r *facts.Run, t *Timeline) {
 func (t *Timeline) in(s Interval) bool { return s.From <= t.To && s.To >= t.From }
 
 func touches(h Grant, t *Timeline) bool {
-	for _, s := range append(h.Promise[:len(h.Promise):len(h.Promise)], h.Belief...) {
-		if t.in(s) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(h.Promise, t.in) || slices.ContainsFunc(h.Belief, t.in)
 }
 
 func held(r *facts.Run, g *facts.Grant) Grant {
@@ -290,20 +285,11 @@ func stretches(intervals []facts.Interval) []Interval {
 }
 
 func asked(r *facts.Run, o *facts.Op) LockOp {
-	return LockOp{o.ID, Interval{o.Call.T, returnTime(r, o)}, o.Call.Host, o.Call.Do, o.Result()}
-}
-
-// returnTime returns the time at which an operation returned, or the end of the run if it did not
-// return.
-func returnTime(r *facts.Run, o *facts.Op) time.Duration {
-	if o.Ret == nil {
-		return r.End().T
-	}
-	return o.Ret.T
+	return LockOp{o.ID, Interval{o.Call.T, r.ReturnTime(o)}, o.Call.Host, o.Call.Do, o.Result()}
 }
 
 func effect(r *facts.Run, l *facts.Lock, e facts.Effect) Effect {
-	f := Effect{Op: e.Op.ID, Interval: Interval{e.Op.Call.T, returnTime(r, e.Op)}, Host: e.Op.Call.Host, Do: e.Do, Arg: e.Op.Call.Value, Value: r.Rules.Shown(e.Value), OK: e.OK}
+	f := Effect{Op: e.Op.ID, Interval: Interval{e.Op.Call.T, r.ReturnTime(e.Op)}, Host: e.Op.Call.Host, Do: e.Do, Arg: e.Op.Call.Value, Value: r.Rules.Shown(e.Value), OK: e.OK}
 	if e.Grant != nil {
 		f.Token = e.Grant.Token()
 	}

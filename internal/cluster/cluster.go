@@ -209,11 +209,15 @@ func KeyPattern(prefix string) string {
 // The methods of the control interfaces return the observed effect as the proof of a fault, such as
 // "process state T". If a method observed no effect, it returns an error.
 
-// HostControl stops and kills hosts.
+// HostControl stops and kills hosts, and sets their clocks.
 type HostControl interface {
 	PauseHost(ctx context.Context, name string) (proof string, err error)
 	ResumeHost(ctx context.Context, name string) (proof string, err error)
 	KillHost(ctx context.Context, name string) (proof string, err error)
+	// JumpHostClock adds a duration to the wall clock of a host with HostSpec.Clock. The monotonic clock stays.
+	JumpHostClock(ctx context.Context, host string, by time.Duration) (proof string, err error)
+	// SetHostClockRate changes the speed of both clocks. With 0, they stand still.
+	SetHostClockRate(ctx context.Context, host string, rate float64) (proof string, err error)
 }
 
 // NodeControl stops, kills and starts nodes. A node keeps its address and its files.
@@ -236,15 +240,7 @@ type ClockControl interface {
 	SetClockRate(ctx context.Context, node string, rate float64) (proof string, err error)
 }
 
-// HostClocks sets the clocks of hosts with HostSpec.Clock.
-type HostClocks interface {
-	// JumpHostClock adds a duration to the wall clock. The monotonic clock stays.
-	JumpHostClock(ctx context.Context, host string, by time.Duration) (proof string, err error)
-	// SetHostClockRate changes the speed of both clocks. With 0, they stand still.
-	SetHostClockRate(ctx context.Context, host string, rate float64) (proof string, err error)
-}
-
-// Failovers is a cluster with replicas and Sentinels. Its Commander also supports SENTINEL FAILOVER
+// Failovers follows the master, and returns errors if there is none. The Commander supports SENTINEL FAILOVER
 // at a Sentinel, and INFO replication at a data node. The reply to INFO has role,
 // master_link_status, slave_repl_offset and master_repl_offset.
 type Failovers interface {
@@ -254,10 +250,6 @@ type Failovers interface {
 	// itself must report that it is the master. The proof contains the run ids of both nodes and
 	// the switch-master event.
 	AwaitFailover(ctx context.Context, old string) (proof string, err error)
-}
-
-// Switching is a cluster whose Sentinels report each new master.
-type Switching interface {
 	// OnSwitch registers a function. The cluster calls it each time a Sentinel reports a new
 	// master.
 	OnSwitch(heard func(sentinel, master string))

@@ -25,10 +25,6 @@ type StorageControl interface {
 	// CutPower kills a node, and removes from its files the data that was written after SyncNode
 	// and not synced yet. StartNode starts it again.
 	CutPower(ctx context.Context, name string) (proof string, err error)
-}
-
-// Replacing is a cluster whose nodes can lose their whole disk.
-type Replacing interface {
 	// EmptyNode removes the files of a crashed node. StartNode then adds it to its cluster again.
 	EmptyNode(ctx context.Context, name string) (proof string, err error)
 }

@@ -3,6 +3,7 @@
 package giftcard
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -43,9 +44,7 @@ func host() workload.Section {
 	purchase, repeat := int64(0), false
 	return func(ctx context.Context, s workload.Steps, o workload.Settings, g *workload.Grant) error {
 		o.Writes = 1
-		if purchase == 0 {
-			purchase = int64(o.Host)
-		}
+		purchase = cmp.Or(purchase, int64(o.Host))
 		asked := false
 		last, err := workload.Update(ctx, s, o, g, func(seen workload.Answer) (int64, bool) {
 			asked = workload.CanLog(seen.Value, purchase) && (repeat || workload.LogSize(seen.Value) < balance)

@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"cmp"
 	"fmt"
 
 	"lockchaos/workloads/workload"
@@ -11,10 +12,7 @@ import (
 // the ledger. The script returns three numbers: 1 if the operation passed (otherwise 0), the new
 // value, and the new version.
 func RedisStep(w workload.Workload, f workload.Form) string {
-	allow := "true"
-	if f.Redis.Allow != "" {
-		allow = f.Redis.Allow
-	}
+	allow := cmp.Or(f.Redis.Allow, "true")
 	if f.Relies == workload.Tokens {
 		allow = fmt.Sprintf(`(%s) and fence(%q, %t)`, allow, f.Fence.Equal, f.Fence.Reads)
 	}

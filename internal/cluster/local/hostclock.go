@@ -9,13 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/process"
 	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/sys/vclock"
 )
-
-var _ cluster.HostClocks = (*Cluster)(nil)
 
 // hostClock is the clock of one host, which follows real time until a fault changes it.
 type hostClock struct {
@@ -62,7 +59,7 @@ func (c *Cluster) clockOf(name string) (*hostProc, error) {
 	return h, nil
 }
 
-// JumpHostClock implements cluster.HostClocks.
+// JumpHostClock implements cluster.HostControl.
 func (c *Cluster) JumpHostClock(_ context.Context, name string, by time.Duration) (string, error) {
 	h, err := c.clockOf(name)
 	if err != nil {
@@ -87,7 +84,7 @@ func (c *Cluster) JumpHostClock(_ context.Context, name string, by time.Duration
 // rateWindow is how long the clock of a host is observed to measure its rate.
 const rateWindow = 10 * time.Millisecond
 
-// SetHostClockRate implements cluster.HostClocks.
+// SetHostClockRate implements cluster.HostControl.
 func (c *Cluster) SetHostClockRate(ctx context.Context, name string, rate float64) (string, error) {
 	h, err := c.clockOf(name)
 	if err != nil {

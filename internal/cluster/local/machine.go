@@ -182,7 +182,6 @@ var (
 	_ cluster.Conditions   = (*Cluster)(nil)
 	_ cluster.Commander    = (*Cluster)(nil)
 	_ cluster.Failovers    = (*Cluster)(nil)
-	_ cluster.Switching    = (*Cluster)(nil)
 )
 
 // Start starts a command of the user. The command and its children end with this program.

@@ -140,7 +140,7 @@ func TestServerClockIsFresh(t *testing.T) {
 	c := up(t, cluster.Spec{Nodes: []cluster.NodeSpec{{Name: "n1", Persistence: cluster.PersistEverySec}}})
 	for range 50 {
 		asked := time.Now()
-		second, into, _, err := c.redis("n1").SyncClock(deadline(t))
+		second, into, err := c.redis("n1").SyncClock(deadline(t))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -107,7 +107,7 @@ func (c *Cluster) CutPower(ctx context.Context, name string) (string, error) {
 	})
 }
 
-// EmptyNode implements cluster.Replacing.
+// EmptyNode implements cluster.StorageControl.
 func (c *Cluster) EmptyNode(_ context.Context, name string) (string, error) {
 	return control(c, name, service.Replaceable.Empty)
 }

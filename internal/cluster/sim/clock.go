@@ -2,7 +2,6 @@ package sim
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -78,7 +77,7 @@ func (c *Cluster) ahead(s *server) (time.Duration, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s.down || s.paused {
-		return 0, errors.New("the node is not running")
+		return 0, errNodeDown
 	}
 	return time.Until(s.node.Now()), nil
 }

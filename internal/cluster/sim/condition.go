@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/sim/node"
+	"lockchaos/internal/sys/concurrent"
 )
 
 // early is the first part of each second, in which SyncNode syncs. The node itself syncs at the
@@ -31,12 +32,8 @@ func (c *Cluster) SyncNode(ctx context.Context, name string) (string, error) {
 		return "", errRate
 	}
 	if into := time.Duration(s.node.Now().Nanosecond()); into > early {
-		t := time.NewTimer(c.timers[""].Align(time.Second - into))
-		defer t.Stop()
-		select {
-		case <-t.C:
-		case <-ctx.Done():
-			return "", ctx.Err()
+		if err := concurrent.Sleep(ctx, c.timers[""].Align(time.Second-into)); err != nil {
+			return "", err
 		}
 	}
 	c.mu.Lock()

@@ -6,11 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"lockchaos/internal/cluster"
 )
-
-var _ cluster.HostClocks = (*Cluster)(nil)
 
 // hostClock is the clock by which a host counts its leases. The zero value shows the right time.
 type hostClock struct {
@@ -40,7 +36,7 @@ func (c *hostClock) setRate(rate float64) {
 	c.drift = rate - 1
 }
 
-// JumpHostClock implements cluster.HostClocks. As in a real program in Go, a jump changes no lease.
+// JumpHostClock implements cluster.HostControl. As in a real program in Go, a jump changes no lease.
 func (c *Cluster) JumpHostClock(_ context.Context, name string, by time.Duration) (string, error) {
 	return c.withHost(name, func(p *process) (string, error) {
 		before := p.clock.wallError()
@@ -49,7 +45,7 @@ func (c *Cluster) JumpHostClock(_ context.Context, name string, by time.Duration
 	})
 }
 
-// SetHostClockRate implements cluster.HostClocks.
+// SetHostClockRate implements cluster.HostControl.
 func (c *Cluster) SetHostClockRate(_ context.Context, name string, rate float64) (string, error) {
 	return c.withHost(name, func(p *process) (string, error) {
 		p.clock.setRate(rate)

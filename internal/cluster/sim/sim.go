@@ -56,7 +56,6 @@ var _ interface {
 	cluster.Conditions
 	cluster.Pacer
 	cluster.Failovers
-	cluster.Switching
 } = (*Cluster)(nil)
 
 // Up starts a simulated cluster. Close ends it.

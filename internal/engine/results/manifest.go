@@ -5,6 +5,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"time"
 
@@ -129,20 +130,15 @@ func ThisMachine(redis string) Machine {
 		}
 	}
 	for _, d := range info.Deps {
-		for _, name := range modules {
-			if d.Path == name {
-				m.Modules[name] = d.Version
-			}
+		if slices.Contains(modules, d.Path) {
+			m.Modules[d.Path] = d.Version
 		}
 	}
 	return m
 }
 
 func osName() string {
-	b, err := os.ReadFile("/etc/os-release")
-	if err != nil {
-		return runtime.GOOS
-	}
+	b, _ := os.ReadFile("/etc/os-release") // only Linux has it
 	for line := range strings.Lines(string(b)) {
 		if name, ok := strings.CutPrefix(line, "PRETTY_NAME="); ok {
 			return strings.Trim(strings.TrimSpace(name), `"`)
@@ -152,10 +148,7 @@ func osName() string {
 }
 
 func kernel() string {
-	b, err := os.ReadFile("/proc/sys/kernel/osrelease")
-	if err != nil {
-		return ""
-	}
+	b, _ := os.ReadFile("/proc/sys/kernel/osrelease") // only Linux has it
 	return strings.TrimSpace(string(b))
 }
 

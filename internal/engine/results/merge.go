@@ -1,9 +1,9 @@
 package results
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -112,7 +112,7 @@ func (s FoundShard) readRun(r PlannedRun) (*Assessment, error) {
 		return nil, err
 	}
 	for _, v := range []struct{ what, here, there string }{
-		{"run", m.Key.String(), r.Key.String()}, {"world", m.World, s.World}, {"suite", orNone(m.Suite), orNone(s.Suite)},
+		{"run", m.Key.String(), r.Key.String()}, {"world", m.World, s.World}, {"suite", cmp.Or(m.Suite, "none"), cmp.Or(s.Suite, "none")},
 	} {
 		if v.here != v.there {
 			return nil, &FileError{filepath.Join(dir, ManifestFile), fmt.Errorf("%s is %s, but %s in %s", v.what, v.here, v.there, s.file())}
@@ -276,36 +276,14 @@ func (s FoundShard) CopyRun(run, batch string) error {
 // copyDir copies the directory of a run. It does not create hard links, because then an edit of one
 // file would also change the other.
 func copyDir(from, to string) error {
-	return filepath.WalkDir(from, func(p string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		rel, err := filepath.Rel(from, p)
-		if err != nil {
-			return err
-		}
-		at := filepath.Join(to, rel)
-		switch {
-		case d.IsDir():
-			return os.MkdirAll(at, 0o755)
-		case !d.Type().IsRegular():
+	err := filepath.WalkDir(from, func(p string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() && !d.Type().IsRegular() { // os.CopyFS would copy a symbolic link
 			return &FileError{p, errors.New("not a regular file")}
 		}
-		return copyFile(p, at)
+		return err
 	})
-}
-
-func copyFile(from, to string) (err error) {
-	in, err := os.Open(from)
 	if err != nil {
 		return err
 	}
-	defer in.Close()
-	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, out.Close()) }()
-	_, err = io.Copy(out, in)
-	return err
+	return os.CopyFS(to, os.DirFS(from))
 }

@@ -2,8 +2,10 @@ package results
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -154,12 +156,7 @@ func difference(at string, a, b any) (where, x, y string) {
 }
 
 func differentKey(at string, a, b map[string]any) (where, x, y string) {
-	keys := make([]string, 0, len(a)+len(b))
-	for _, m := range []map[string]any{a, b} {
-		for key := range m {
-			keys = append(keys, key)
-		}
-	}
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
 	slices.Sort(keys) // so that the result is always the same
 	for _, key := range slices.Compact(keys) {
 		if where, x, y = difference(at+"."+key, a[key], b[key]); where != "" {
@@ -210,7 +207,7 @@ func (m Machine) VersionChanges(now Machine) []string {
 	var all []string
 	add := func(what, was, is string) {
 		if was != is {
-			all = append(all, fmt.Sprintf("%s %s, now %s", what, orUnknown(was), orUnknown(is)))
+			all = append(all, fmt.Sprintf("%s %s, now %s", what, cmp.Or(was, "unknown"), cmp.Or(is, "unknown")))
 		}
 	}
 	add("commit", m.Commit, now.Commit)
@@ -219,11 +216,4 @@ func (m Machine) VersionChanges(now Machine) []string {
 		add(name, m.Modules[name], now.Modules[name])
 	}
 	return all
-}
-
-func orUnknown(s string) string {
-	if s == "" {
-		return "unknown"
-	}
-	return s
 }

@@ -1,6 +1,7 @@
 package results
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"strconv"
@@ -166,7 +167,7 @@ func (p *Plan) FirstDifference(other *Plan, mixedCommits bool) (what, here, ther
 	for _, v := range []struct{ what, here, there string }{
 		{"shard count", strconv.Itoa(p.Shard.Of), strconv.Itoa(other.Shard.Of)},
 		{"world", p.World, other.World},
-		{"suite", orNone(p.Suite), orNone(other.Suite)},
+		{"suite", cmp.Or(p.Suite, "none"), cmp.Or(other.Suite, "none")},
 		{"seeds", seeds(p), seeds(other)},
 		{"seed", strconv.FormatInt(p.Seed, 10), strconv.FormatInt(other.Seed, 10)},
 	} {
@@ -177,23 +178,17 @@ func (p *Plan) FirstDifference(other *Plan, mixedCommits bool) (what, here, ther
 	if here, there := p.Machine.Build(), other.Machine.Build(); here != there && !mixedCommits {
 		return "commit", here, there
 	}
-	if i, differ := firstDifference(p.Settings, other.Settings); differ {
-		return "a setting", settingAt(p.Settings, i), settingAt(other.Settings, i)
+	if n, here, there := firstDifference(p.Settings, other.Settings, strconv.Quote); n > 0 {
+		return "a setting", here, there
 	}
-	if i, differ := firstDifference(p.Scenarios, other.Scenarios); differ {
-		return fmt.Sprintf("scenario %d", i+1), scenarioAt(p.Scenarios, i), scenarioAt(other.Scenarios, i)
+	withHash := func(s PlanScenario) string { return s.Name + " with hash " + s.Hash[:min(12, len(s.Hash))] }
+	if n, here, there := firstDifference(p.Scenarios, other.Scenarios, withHash); n > 0 {
+		return fmt.Sprintf("scenario %d", n), here, there
 	}
-	if i, differ := firstDifference(p.Runs, other.Runs); differ {
-		return fmt.Sprintf("planned run %d", i+1), runAt(p.Runs, i), runAt(other.Runs, i)
+	if n, here, there := firstDifference(p.Runs, other.Runs, PlannedRun.String); n > 0 {
+		return fmt.Sprintf("planned run %d", n), here, there
 	}
 	return "", "", ""
-}
-
-func orNone(s string) string {
-	if s == "" {
-		return "none"
-	}
-	return s
 }
 
 // Build returns the commit of the program, with a + if there were uncommitted changes.
@@ -207,33 +202,17 @@ func (m Machine) Build() string {
 	return m.Commit
 }
 
-func firstDifference[T comparable](a, b []T) (int, bool) {
-	n := min(len(a), len(b))
-	for i := range n {
-		if a[i] != b[i] {
-			return i, true
+// firstDifference returns the first place at which two lists differ, from 1, and their items there. It is 0 for equal lists.
+func firstDifference[T comparable](a, b []T, words func(T) string) (n int, inA, inB string) {
+	for i := range max(len(a), len(b)) {
+		switch {
+		case i == len(a):
+			return i + 1, "none", words(b[i])
+		case i == len(b):
+			return i + 1, words(a[i]), "none"
+		case a[i] != b[i]:
+			return i + 1, words(a[i]), words(b[i])
 		}
 	}
-	return n, len(a) != len(b)
-}
-
-func settingAt(all []string, i int) string {
-	if i >= len(all) {
-		return "none"
-	}
-	return strconv.Quote(all[i])
-}
-
-func scenarioAt(all []PlanScenario, i int) string {
-	if i >= len(all) {
-		return "none"
-	}
-	return all[i].Name + " with hash " + all[i].Hash[:min(12, len(all[i].Hash))]
-}
-
-func runAt(all []PlannedRun, i int) string {
-	if i >= len(all) {
-		return "none"
-	}
-	return all[i].Key.String()
+	return 0, "", ""
 }

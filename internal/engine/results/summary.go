@@ -1,6 +1,8 @@
 package results
 
 import (
+	"slices"
+
 	"lockchaos/checker"
 )
 
@@ -86,14 +88,12 @@ func Summarise(suite, world string, leftOut []string, as []*Assessment) *Summary
 // Doubts lists the doubts about all runs, each once.
 func Doubts(as []*Assessment) []string {
 	var all []string
-	seen := map[string]bool{}
 	for _, a := range as {
 		if a.Trust == nil {
 			continue
 		}
 		for _, d := range a.Trust.Doubts {
-			if !seen[d] {
-				seen[d] = true
+			if !slices.Contains(all, d) {
 				all = append(all, d)
 			}
 		}

@@ -103,12 +103,7 @@ func AssessTrust(as []*Assessment) {
 const ofCanary = "the canary "
 
 func doubtControl(t *Trust, control []*Assessment) {
-	worst := control[0]
-	for _, c := range control {
-		if rank(c) > rank(worst) {
-			worst = c
-		}
-	}
+	worst := slices.MaxFunc(control, func(a, b *Assessment) int { return rank(a) - rank(b) })
 	t.Control = worst.outcome()
 	switch {
 	case worst.AsExpected:

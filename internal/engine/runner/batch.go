@@ -114,9 +114,7 @@ func (b Batch) Run(ctx context.Context) (string, []*results.Assessment, error) {
 	next := make(chan int)
 	var wg sync.WaitGroup
 	for range min(b.Jobs, len(plan)) {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			for i := range next {
 				b := b
 				if plan[i].canary && b.uncounted() > 0 {
@@ -125,7 +123,7 @@ func (b Batch) Run(ctx context.Context) (string, []*results.Assessment, error) {
 				b.Progress.Started(plan[i].key)
 				out[i] = b.tries(ctx, dir, plan[i])
 			}
-		}()
+		})
 	}
 	for i := range plan {
 		select {

@@ -57,9 +57,7 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 		if i > 0 && i < threads {
 			continue
 		}
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			var err error
 			init := l.init()
 			init.OnAnnounce = func(can history.Abilities) { s.can = can }
@@ -68,7 +66,7 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 			if err != nil {
 				errs[i] = l.hostError(err, true)
 			}
-		}()
+		})
 		if i == 0 && inSQL { // it may create a table, and two hosts at once would conflict
 			wg.Wait()
 		}
@@ -224,11 +222,7 @@ func (l *activeRun) closeHosts() {
 	defer cancel()
 	var wg sync.WaitGroup
 	for _, s := range l.sessions {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
-			_ = s.host.Close(ctx) // the cluster kills a host that does not end by itself
-		}()
+		wg.Go(func() { _ = s.host.Close(ctx) }) // the cluster kills a host that does not end by itself
 	}
 	wg.Wait()
 }

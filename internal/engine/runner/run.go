@@ -65,6 +65,7 @@ type Cluster interface {
 	cluster.ClockControl
 	cluster.Commander
 	cluster.Conditions
+	cluster.Failovers
 }
 
 // Run is one run of a scenario, with one guard.
@@ -244,11 +245,9 @@ func (l *activeRun) run(ctx context.Context) error {
 	schedule.WaitLonger(l.Scenario.Nodes.Recovery())
 	schedule.LockIn(key, l.Scenario.DataNodes())
 	l.schedule, l.closing = schedule, make(chan struct{})
-	if c, ok := l.cluster.(cluster.Switching); ok {
-		c.OnSwitch(func(sentinel, master string) {
-			l.rec.Add(history.Event{Kind: history.Master, Node: master, Text: sentinel})
-		})
-	}
+	l.cluster.OnSwitch(func(sentinel, master string) {
+		l.rec.Add(history.Event{Kind: history.Master, Node: master, Text: sentinel})
+	})
 	isReady := l.ready.join()
 	defer isReady()
 	if err := l.cluster.Record(ctx, l.rec); err != nil {

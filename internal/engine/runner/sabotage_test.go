@@ -160,7 +160,7 @@ func (w sabotagedWorld) Up(ctx context.Context, spec cluster.Spec) (Cluster, err
 	if err != nil {
 		return nil, err
 	}
-	s := &sabotaged{c, c.(Redis), c.(cluster.Failovers), w.sabotage}
+	s := &sabotaged{c, c.(Redis), w.sabotage}
 	if p, ok := c.(cluster.Pacer); ok {
 		return paced{s, p}, nil
 	}
@@ -170,7 +170,6 @@ func (w sabotagedWorld) Up(ctx context.Context, spec cluster.Spec) (Cluster, err
 type sabotaged struct {
 	Cluster
 	Redis
-	cluster.Failovers
 	sabotage
 }
 

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -18,35 +19,24 @@ import (
 )
 
 func (s *Scenario) defaults(w presentKeys) {
-	set := func(p *string, v string) {
-		if *p == "" {
-			*p = v
-		}
-	}
-	set(&s.Workload.Kind, workloads.Default().Name)
-	set(&s.Workload.Discipline, history.Trusting)
-	set(&s.Nodes.Persistence, cluster.PersistNone)
-	set(&s.Resource, ResourceRedis)
-	set(&s.Control, string(checker.Safe))
-	if s.Name == "" {
-		s.Name = strings.TrimSuffix(filepath.Base(s.File), filepath.Ext(s.File))
-	}
+	s.Workload.Kind = cmp.Or(s.Workload.Kind, workloads.Default().Name)
+	s.Workload.Discipline = cmp.Or(s.Workload.Discipline, history.Trusting)
+	s.Nodes.Persistence = cmp.Or(s.Nodes.Persistence, cluster.PersistNone)
+	s.Resource = cmp.Or(s.Resource, ResourceRedis)
+	s.Control = cmp.Or(s.Control, string(checker.Safe))
+	s.Name = cmp.Or(s.Name, strings.TrimSuffix(filepath.Base(s.File), filepath.Ext(s.File)))
 	if w.value("deadline") == nil {
 		s.Deadline += locks.Duration(s.Nodes.Recovery())
 	}
 	s.hammerDefaults()
-	if s.Workload.Writes == 0 {
-		s.Workload.Writes = 1
-	}
+	s.Workload.Writes = cmp.Or(s.Workload.Writes, 1)
 	if len(s.Workload.Retry) == 0 {
 		s.Workload.Retry = Times{locks.Duration(DefaultRetry)}
 	}
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		if f.Most == 0 {
-			f.Most = locks.Duration(faults.DefaultMost)
-		}
-		set(&f.Direction, string(cluster.Both))
+		f.Most = cmp.Or(f.Most, locks.Duration(faults.DefaultMost))
+		f.Direction = cmp.Or(f.Direction, string(cluster.Both))
 	}
 	s.needsDefault(w)
 	s.needsEachDefault(w)

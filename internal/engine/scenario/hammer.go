@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -34,20 +35,14 @@ func (s *Scenario) validateHammer() *problem {
 		if !ok {
 			return oneOf(path, kind, kindNames())
 		}
-		if p := must(!k.Data || !s.system().Sharded, path, "a hammer cannot draw %s for a Redis Cluster, because only one master has the lock", kind); p != nil {
-			return p
-		}
-		if p := must(!k.Data || k.Clock || !s.failsOver(), path, "a hammer cannot draw %s for a Sentinel group: write it under faults", kind); p != nil {
-			return p
-		}
-		if p := must(!k.Failovers, path, "a hammer cannot draw %s, because its target depends on who is the master", kind); p != nil {
-			return p
-		}
-		if p := must(!k.Real, path, "a hammer cannot draw %s: write it under faults", kind); p != nil {
-			return p
-		}
 		w := h.Weights[kind]
-		if p := must(w >= 0 && w <= 1000, path, "%d, expected 0 to 1000", w); p != nil {
+		if p := first(
+			must(!k.Data || !s.system().Sharded, path, "a hammer cannot draw %s for a Redis Cluster, because only one master has the lock", kind),
+			must(!k.Data || k.Clock || !s.failsOver(), path, "a hammer cannot draw %s for a Sentinel group: write it under faults", kind),
+			must(!k.Failovers, path, "a hammer cannot draw %s, because its target depends on who is the master", kind),
+			must(!k.Real, path, "a hammer cannot draw %s: write it under faults", kind),
+			must(w >= 0 && w <= 1000, path, "%d, expected 0 to 1000", w),
+		); p != nil {
 			return p
 		}
 		sum += w
@@ -111,12 +106,8 @@ func (s *Scenario) hammerDefaults() {
 	if s.Hammer == nil {
 		return
 	}
-	if s.Hammer.Every == 0 {
-		s.Hammer.Every = locks.Duration(faults.DefaultEvery)
-	}
-	if s.Hammer.Lasts == 0 {
-		s.Hammer.Lasts = locks.Duration(faults.DefaultLasts)
-	}
+	s.Hammer.Every = cmp.Or(s.Hammer.Every, locks.Duration(faults.DefaultEvery))
+	s.Hammer.Lasts = cmp.Or(s.Hammer.Lasts, locks.Duration(faults.DefaultLasts))
 }
 
 // WithGuard returns the scenario with only one guard. Its Source is a complete file that begins with a

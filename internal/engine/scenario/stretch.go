@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"reflect"
 
 	"lockchaos/faults"
@@ -12,9 +13,7 @@ import (
 func (s *Scenario) Stretched(n int) *Scenario {
 	c := *s
 	if n > 1 {
-		if c.Lock.ReadTimeout == 0 {
-			c.Lock.ReadTimeout = locks.DefaultReadTimeout
-		}
+		c.Lock.ReadTimeout = cmp.Or(c.Lock.ReadTimeout, locks.DefaultReadTimeout)
 		stretch(reflect.ValueOf(&c).Elem(), n)
 	}
 	return &c

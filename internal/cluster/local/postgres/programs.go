@@ -97,12 +97,9 @@ func serverUser() (*syscall.Credential, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: it refuses to run as root and needs the user %q, which its packages create: %w", ErrCannotRun, postgresUser, err)
 	}
-	uid, err := strconv.ParseUint(u.Uid, 10, 32)
-	if err != nil {
-		return nil, fmt.Errorf("user %s: %w", postgresUser, err)
-	}
-	gid, err := strconv.ParseUint(u.Gid, 10, 32)
-	if err != nil {
+	uid, errUser := strconv.ParseUint(u.Uid, 10, 32)
+	gid, errGroup := strconv.ParseUint(u.Gid, 10, 32)
+	if err := cmp.Or(errUser, errGroup); err != nil {
 		return nil, fmt.Errorf("user %s: %w", postgresUser, err)
 	}
 	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, nil
@@ -162,10 +159,8 @@ func AskForTLS(ctx context.Context, from, addr string) error {
 		_, err = io.ReadFull(c, reply[:])
 	}
 	switch {
-	case err != nil && ctx.Err() != nil:
-		return fmt.Errorf("SSLRequest at %s: %w", addr, ctx.Err())
 	case err != nil:
-		return fmt.Errorf("SSLRequest at %s: %w", addr, err)
+		return fmt.Errorf("SSLRequest at %s: %w", addr, cmp.Or(ctx.Err(), err))
 	case reply[0] != 'N' && reply[0] != 'S':
 		return fmt.Errorf("unexpected reply %q to SSLRequest", reply[0])
 	}

@@ -139,7 +139,7 @@ func (m *manager) AwaitFailover(ctx context.Context, old string) (string, error)
 	return m.standby.Name + " was promoted", err
 }
 
-// OnSwitch implements cluster.Switching.
+// OnSwitch implements cluster.Failovers.
 func (m *manager) OnSwitch(heard func(by, master string)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -32,7 +32,7 @@ type failovers struct {
 
 	mu       sync.Mutex
 	seen     []masterSwitch
-	onSwitch func(masterSwitch) // nil if not needed
+	onSwitch func(sentinel, master string) // nil if not needed
 	subs     []*goredislib.PubSub
 	done     sync.WaitGroup
 }
@@ -174,7 +174,7 @@ func (s *failovers) add(e masterSwitch) {
 	defer s.mu.Unlock()
 	s.seen = append(s.seen, e)
 	if s.onSwitch != nil {
-		s.onSwitch(e)
+		s.onSwitch(e.sentinel, s.nodeAt(e.to))
 	}
 }
 
@@ -182,7 +182,7 @@ func (s *failovers) add(e masterSwitch) {
 func (s *failovers) OnSwitch(f func(sentinel, master string)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.onSwitch = func(e masterSwitch) { f(e.sentinel, s.nodeAt(e.to)) }
+	s.onSwitch = f
 }
 
 func (s *failovers) Close() {

@@ -156,7 +156,7 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 	}
 	defer c.Close()
 	asked := time.Now()
-	_, into, _, err := n.SyncClock(ctx)
+	_, into, err := n.SyncClock(ctx)
 	if err != nil {
 		return Synced{}, err
 	}
@@ -192,21 +192,19 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 }
 
 // SyncClock returns the current second of the server's clock, and the time since that second began.
-// pending reports whether an fsync is running.
-func (n *Node) SyncClock(ctx context.Context) (second int64, into time.Duration, pending bool, err error) {
+func (n *Node) SyncClock(ctx context.Context) (second int64, into time.Duration, err error) {
 	info, err := n.group.Login.Info(ctx, n.Port.Addr(), "everything")
 	if err != nil {
-		return 0, 0, false, err
+		return 0, 0, err
 	}
 	us, err := strconv.ParseInt(info["server_time_usec"], 10, 64)
 	if err != nil {
-		return 0, 0, false, fmt.Errorf("INFO: server_time_usec: %w", err)
+		return 0, 0, fmt.Errorf("INFO: server_time_usec: %w", err)
 	}
-	fsyncs, ok := info["aof_pending_bio_fsync"]
-	if !ok {
-		return 0, 0, false, errors.New("INFO has no aof_pending_bio_fsync: the append-only file is off")
+	if _, ok := info["aof_pending_bio_fsync"]; !ok {
+		return 0, 0, errors.New("INFO has no aof_pending_bio_fsync: the append-only file is off")
 	}
-	return us / 1e6, time.Duration(us%1e6) * time.Microsecond, fsyncs != "0", nil
+	return us / 1e6, time.Duration(us%1e6) * time.Microsecond, nil
 }
 
 // Aof returns the append-only file that the server writes to, and its size.

@@ -83,7 +83,7 @@ type Disk interface {
 	CutPower(ctx context.Context) (proof string, err error)
 }
 
-// Replaceable is a Server that can lose its whole disk: see cluster.Replacing.
+// Replaceable is a Server that can lose its whole disk: see cluster.StorageControl.
 type Replaceable interface {
 	Empty() (proof string, err error)
 }
@@ -108,7 +108,6 @@ type Speed interface {
 // Failovers tracks the master among nodes with roles.
 type Failovers interface {
 	cluster.Failovers
-	cluster.Switching
 	Close()
 }
 
