@@ -1,0 +1,29 @@
+package cli
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/testkit/testtier"
+)
+
+func TestALimitOfMemory(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	program := testtier.Program(t)
+	for flags, want := range map[string]struct {
+		code int
+		says string
+	}{
+		"--faults random --for 5m":                                       {results.ExitExpected, "page: "},
+		"--faults random --for 5m --workers 50 --locks redlock --ttl 8s": {results.ExitHarness, "out of memory: "},
+	} {
+		dir := t.TempDir()
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", `ulimit -d 160000; "$0" hammer --on sim --guard none --results "$1" `+flags, program, dir)
+		out, _ := cmd.CombinedOutput() // the exit code tells
+		if cmd.ProcessState.ExitCode() != want.code || !strings.Contains(string(out), want.says) || strings.Contains(string(out), "goroutine ") {
+			t.Errorf("%s: %s\n%.2000s", flags, cmd.ProcessState, out)
+		}
+	}
+}
