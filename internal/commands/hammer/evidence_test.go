@@ -63,7 +63,7 @@ func TestAFailedPageOpensWithItsBug(t *testing.T) {
 	o.Guards = []string{"none"}
 	c, dir := simulated(t, o, nil)
 	opening, _, _ := strings.Cut(written(t, c, "html", dir), "<table")
-	for _, part := range []string{"the bug foreign-release</h", ">foreign-release</text>", " replay " + dir} {
+	for _, part := range []string{"the bug foreign-release</h", ">a client removed another&#39;s lock</text>", " replay " + dir} {
 		if !strings.Contains(opening, part) || strings.Contains(opening, "<details") {
 			t.Errorf("the first screen lacks %q, or has a fold", part)
 		}

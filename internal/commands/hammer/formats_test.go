@@ -189,7 +189,7 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 	page := plainWords(t, c, "html")
 	x := c.result.Locks()[0].Example("pause")
 	paused := strings.Fields(x.Story)[0]
-	_, section, _ := strings.Cut(page, "one Redis, the holder is paused: broke")
+	_, section, _ := strings.Cut(page, "one Redis, the holder is paused: two holders")
 	if found := twoCalls.FindStringSubmatch(section); found == nil || found[2] != paused || found[1] == paused {
 		t.Errorf("Porcupine has %v, and the story is: %s", found, x.Story)
 	}

@@ -220,7 +220,7 @@ func TestCompareReportsWorkThatGotWorse(t *testing.T) {
 
 func TestTheFirstLineSaysHowLongItTakes(t *testing.T) {
 	o := Defaults()
-	o.TTL = 30 * time.Second
+	o.For = 13 * time.Minute
 	c, err := Plan(o)
 	if err != nil {
 		t.Fatal(err)

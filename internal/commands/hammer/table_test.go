@@ -67,9 +67,13 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		"a master hangs just before an acquire": {"server-pause", "sentinel", func(o *Options) { o.TTL = 3 * time.Second }, 0, []string{"a server hangs two holders Updates"}},
 		"a planned failover at a long lease":    {"planned-failover", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = 8*time.Second, 2 }, 0, []string{"a planned failover two holders"}},
 		"safeguards leave no moment untested":   {"crash,server-pause,planned-failover", "sentinel:hardened", func(o *Options) { o.Workers = 2 }, 0, nil},
-		"the recipe survives a late command":    {"late-command", "redlock:hardened", func(*Options) {}, 0, []string{"a lock command arrives late ok"}},
-		"a late release deletes the next lock":  {"late-command", "single-bare-del", func(*Options) {}, 1, []string{"a lock command arrives late two holders"}},
-		"a split leaves one worker":             {"partition", "single", func(*Options) {}, 0, []string{"splits down"}},
+		"a release on the other master is no bug": {"partition,lagging-crash", "sentinel:hardened", func(o *Options) {
+			o.TTL, o.DownAfter, o.Workers = 600*time.Millisecond, 6*time.Second, 3
+		}, 0, nil},
+		"a master wakes after a long down-after": {"waking-master", "sentinel", func(o *Options) { o.DownAfter = 30 * time.Second }, 0, []string{"and wakes two holders"}},
+		"the recipe survives a late command":     {"late-command", "redlock:hardened", func(*Options) {}, 0, []string{"a lock command arrives late ok"}},
+		"a late release deletes the next lock":   {"late-command", "single-bare-del", func(*Options) {}, 1, []string{"a lock command arrives late two holders"}},
+		"a split leaves one worker":              {"partition", "single", func(*Options) {}, 0, []string{"splits down"}},
 		"redsync crawls": {"server-pause", "redlock", func(o *Options) { o.TTL, o.Work = 8*time.Second, "200ms" }, 0,
 			[]string{"hangs down", "stretch one hold to 6.8 s (--work: 0.2 s)"}},
 		"a lock that renews":        {"pause,crash", "single:watchdog=true", func(o *Options) { o.Work = "1500ms" }, 0, []string{"paused two holders", "dies down"}},

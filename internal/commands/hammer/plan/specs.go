@@ -51,6 +51,9 @@ func (f Fault) Specs(try int, t Times, on Target) []faults.Spec {
 		// that it demotes. The fault has had its effect anyway. One without an effect stays unproved.
 		s.Optional = slices.Contains([]string{"partition", "hold", "reset", "delay"}, s.Kind)
 		s.Most = max(s.For, s.Down) + duration(faults.DefaultMost)
+		if s.AwaitPromotion { // it may need a second election
+			s.Most += duration(2 * t.Failover)
+		}
 	}
 	return specs
 }

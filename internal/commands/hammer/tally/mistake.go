@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/client/locks"
+	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/accept"
 	"lockchaos/internal/engine/libraries/bugs"
 	"lockchaos/internal/engine/scenario"
@@ -113,14 +114,21 @@ func (c *analyser) blamesClient(f checker.Finding) bool {
 }
 
 // mayFollowFaults reports whether a finding is only a wait, during or soon after random faults. Overlapping faults can
-// keep any client from a clean-up, in more ways than the checker knows.
+// keep any client from a clean-up, in more ways than the checker knows. So can a staged failover, in which a clean-up may
+// reach the other master.
 func (c *analyser) mayFollowFaults(f checker.Finding) bool {
 	waits := []string{checker.Orphan, checker.Lockout, checker.SleepingWaiter, checker.NeedlessError, checker.FalseLoss}
 	from := f.At - c.ttl()
+	if !c.isRandom {
+		replacesMaster := func(x *fault) bool {
+			return x.kind.Replaces || x.kind.Alone && !x.kind.Moves && x.kind != plan.LateCommand
+		}
+		return f.ID == checker.Orphan && c.r.FailsOver() && slices.ContainsFunc(c.faultsBetween(from, f.At), replacesMaster)
+	}
 	if c.r.FailsOver() { // Sentinels can need minutes to recover
 		from = 0
 	}
-	return c.isRandom && slices.Contains(waits, f.ID) && len(c.faultsBetween(from, f.At+f.Lasted)) > 0
+	return slices.Contains(waits, f.ID) && len(c.faultsBetween(from, f.At+f.Lasted)) > 0
 }
 
 // isEndedSession reports whether a client only relied on a session that its servers ended around a fault. A session
