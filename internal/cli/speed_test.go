@@ -35,7 +35,7 @@ var timedCalls = []timedCall{
 	{"random-length", "10m 100m", "", atRandom + "--for $N"},
 	{"random-workers", "5 50", "", atRandom + "--for 10m --workers $N"},
 	{"versus", "1s 10s", "", "chaos versus --on sim --locks sentinel --ttl $N"},
-	{"run", "100 1000", "", "chaos run redlock/hammer --on sim --seeds $N"},
+	{"run", "20 200", "", "chaos run redlock/hammer --on sim --seeds 1-$N"},
 	{"explore", "1s 10s", "", "chaos explore --lock redlock --depth 1 --ttl $N"},
 	{"page", "3s 30s", aLongLease, "chaos report latest --format html"},
 	{"budget", "3s 30s", simulatedHammer + "--locks single,redlock --ttl $N", "chaos report latest --budget 99.99%"},
