@@ -210,4 +210,16 @@ func TestNoFormatHidesAnOutage(t *testing.T) {
 	if text := plainWords(t, c, "terminal"); !strings.Contains(text, "The work was down, too.") {
 		t.Errorf("a longer lease hides an outage:\n%s", text)
 	}
+	const note = "Sentinel was down during"
+	for outcome, hasNote := range map[tally.Outcome]bool{tally.Down: true, tally.Broke: false} {
+		for _, row := range c.result.Lock("Sentinel").Rows {
+			for i := range row.Tries {
+				row.Tries[i].Outcome = outcome
+			}
+		}
+		c.result.Lock("Sentinel").Rows[0].AgainstSilence = "Shorten its timeouts."
+		if text := plainWords(t, c, "terminal"); strings.Contains(text, note) != hasNote {
+			t.Errorf("the cells say %s:\n%s", outcome, text)
+		}
+	}
 }

@@ -53,6 +53,7 @@ type Call struct {
 	staging  *Staging // nil on servers of ours
 	samples  []sample
 	year     *yearPlan // nil if the call has none
+	toPage   string    // the command that writes the page of a revised year
 
 	machine     capacity
 	jobs        int // as in Options
@@ -230,7 +231,7 @@ func (c *Call) Write(w io.Writer, format, dir string, columns int) error {
 		page.IsAlone = true
 		return page.HTML(w)
 	case "terminal", "verbose":
-		return answer.Of(c.result, filepath.Join(dir, Page)).Write(w, format, min(cmp.Or(columns, widest), widest))
+		return answer.Of(c.result, filepath.Join(dir, Page), c.toPage).Write(w, format, min(cmp.Or(columns, widest), widest))
 	}
 	return answer.Review(c.result).Write(w, format, 0)
 }

@@ -22,7 +22,9 @@ func (c *Call) Revise(assume []string, budget string) error {
 		return errors.New("--assume and --budget need a test with a year, and this one has none")
 	}
 	err := r.Year.Revise(assume, budget)
+	report := []string{"report", c.Dir}
 	set := func(flag, name, value string) {
+		report = append(report, "--"+flag, value)
 		earlier := regexp.MustCompile(fmt.Sprintf(` --%s ('\s*%[2]s[^']*'|%[2]s\S*)`, flag, regexp.QuoteMeta(name)))
 		r.Command = earlier.ReplaceAllString(r.Command, "") + " --" + flag + " " + program.Quote(value)
 	}
@@ -36,6 +38,7 @@ func (c *Call) Revise(assume []string, budget string) error {
 	if budget != "" {
 		set("budget", "", budget)
 	}
+	c.toPage = program.Name() + " " + program.Line(append(report, "-o", "what-if.html"))
 	if errors.Is(err, ErrUnmeasured) {
 		return fmt.Errorf("%w. This test can:\n%s", err, r.Command)
 	}

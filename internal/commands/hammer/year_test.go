@@ -69,7 +69,7 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 	o.Guards, o.Command = []string{"none", "version"}, "chaos hammer --assume deaths=2/year --budget '1 d' --seed 1"
 	c, _ := simulated(t, o, nil)
 	revised := func(budget string, assume ...string) (*Call, error) {
-		saved := new(Call)
+		saved := &Call{Dir: "DIR"}
 		if err := json.Unmarshal([]byte(written(t, c, "json", "")), saved); err != nil || said(t, saved) != said(t, c) {
 			t.Fatalf("the saved year reads differently (%v):\n%s", err, said(t, saved))
 		}
@@ -83,6 +83,8 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 		{"", []string{"zones=0"}, []string{"Take one Redis: its minutes of outage, 31 a year, fit a budget of 53 (99.99 %).", "takes about 26 min or more to replace, take Sentinel."}},
 		{"99.9%", []string{"deaths=1h"}, []string{"Take one Redis: its minutes of outage, 180 a year", "hammer --seed 1 --assume 'deaths=2/year,1h' --budget 99.9%"}},
 		{"", []string{"pauses=1/day,1m"}, []string{"of them, pauses 36 36 36", "each worker has 370 pauses"}},
+		{"104m", []string{"deaths=21m"}, []string{"a budget of 104 (99.98021 %)", "report DIR --assume 'deaths=2/year,21m' --budget 104m -o what-if.html"}},
+		{"", []string{"hangs=10m"}, []string{"two holders not measured", "This test can: chaos hammer --assume deaths=2/year --budget '1 d' --seed 1 --assume 'hangs=2/year,10m'"}},
 		{"3.5m", nil, []string{"Take Sentinel with our settings:", "SENTINEL RESET"}},
 		{"1m", nil, []string{"Take Redlock (5) with our recipe:"}},
 		{"1ms", nil, []string{"No measured lock keeps", "(99.999999997 %)"}},
@@ -117,10 +119,14 @@ func TestTheCoresOfAWorkerReachEachScenario(t *testing.T) {
 	}
 }
 
-func TestTheHeadingNamesADownAfterThatTheYearLacks(t *testing.T) {
+func TestTheHeadingNamesWhatDiffersFromTheYear(t *testing.T) {
 	c := saved(t)
 	c.result.Year.TTL = c.result.Settings.TTL
 	if heading := inTerminal(t, c)[:100]; !strings.Contains(heading, "lease 1 s, down-after 1 s.") {
+		t.Error(heading)
+	}
+	c.result.Year.Workers, c.result.Year.Keys = 24, 500
+	if heading := inTerminal(t, c)[:200]; !strings.Contains(heading, "The table has 5 workers on one key, and the year all 24 on 500 keys.") {
 		t.Error(heading)
 	}
 }

@@ -139,9 +139,9 @@ func leftOut(rest Counter, illegal *Increment) []porcupine.Annotation {
 }
 
 // rowNames replaces the numbers of Porcupine's rows, which are the first texts of its drawing. Porcupine has no
-// option for that.
+// option for that. The style keeps a wide font from clipping its legend.
 const rowNames = `<script>%s.forEach((name, row) => { document.querySelectorAll('#canvas text')[row].textContent = name })</script>
-</body>`
+<style>#legend svg { overflow: visible }</style></body>`
 
 // NameRows writes a page of Porcupine with a name for each row.
 func NameRows(page []byte, workers []string, w io.Writer) error {

@@ -2,6 +2,7 @@
 package answer
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -13,13 +14,14 @@ import (
 	"lockchaos/internal/text/duration"
 )
 
-// Of returns the answer for a terminal, where the end is what stays in sight. page is the path of the page.
-func Of(r *tally.Result, page string) document.Document {
+// Of returns the answer for a terminal, where the end is what stays in sight. page is the path of the saved page.
+// If that has another answer, toPage is the command that writes this one.
+func Of(r *tally.Result, page, toPage string) document.Document {
 	t := tableOf(r)
 	return document.Document{Blocks: slices.Concat(
 		t.findings(page),
 		t.decision().blocks(),
-		one(document.Code{Label: "page", Text: page}),
+		one(document.Code{Label: "page", Text: cmp.Or(toPage, page)}),
 		one(document.Code{Label: "repeat", Text: r.Command}),
 		t.appendix(),
 	)}

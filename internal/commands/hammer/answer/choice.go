@@ -32,7 +32,7 @@ func (t table) choice() string {
 	if y == nil || len(y.Candidates()) == 0 {
 		return ""
 	}
-	guard, among, budget := "", "", fmt.Sprintf("%s (%s)", rough(y.Budget.Minutes()), percentOf(y.Budget))
+	guard, among, budget := "", "", fmt.Sprintf("%s (%s)", budgetOf(y), percentOf(y.Budget))
 	switch {
 	case y.IsUnguarded:
 		guard = "No lock stops a paused worker, or a job that is killed and run again: that needs a unique key for each job."
@@ -45,10 +45,10 @@ func (t table) choice() string {
 	if y.Take == "" {
 		best := slices.MinFunc(y.Candidates(), func(a, b year.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
 		return joined(fmt.Sprintf("No measured lock keeps its minutes %s within a budget of %s a year. The nearest is %s, with %s.",
-			t.lostAs(), budget, best.Name, minutesOf(best)), among, whatChanges(y), guard)
+			t.lostAs(), budget, best.Name, minutesOf(y, best)), among, whatChanges(y), guard)
 	}
 	taken := y.Find(y.Take)
-	return joined(fmt.Sprintf("Take %s: its minutes %s, %s a year, fit a budget of %s.", y.Take, t.lostAs(), minutesOf(taken), budget),
+	return joined(fmt.Sprintf("Take %s: its minutes %s, %s a year, fit a budget of %s.", y.Take, t.lostAs(), minutesOf(y, taken), budget),
 		onTwoHolders(y, taken), among, whatChanges(y), t.onSentinels(taken), guard)
 }
 

@@ -247,11 +247,20 @@ func (t table) whatTheWorkDid(tries tally.Cell) string {
 	}
 }
 
+// showsOutage reports whether the cell of a fault says that the work stayed down.
+func (t table) showsOutage(l *tally.Lock, k *plan.Kind) bool {
+	shown := t.faultCell(l, k).kind
+	return shown != nil && l.Cell(shown).Worst().NeedsRepair()
+}
+
 // onWaitingClients says what the workers saw if they stayed down beside servers that ran, and what cures that. It has
 // either the locks whose cells have that as a footnote, or the others.
 func (t table) onWaitingClients(haveFootnote bool) (all []string) {
 	for _, l := range t.locks {
-		waited := t.lockTries(l).Where(func(x tally.Try) bool { return x.Work.NeedsRepair() && tally.KindNamed(x.Kind).Silences })
+		waited := t.lockTries(l).Where(func(x tally.Try) bool {
+			k := tally.KindNamed(x.Kind)
+			return x.Work.NeedsRepair() && k.Silences && t.showsOutage(l, k)
+		})
 		if len(waited) == 0 || l.AgainstSilence == "" || haveFootnote != (l.OnSilence() == tally.RedsyncWaits) {
 			continue
 		}

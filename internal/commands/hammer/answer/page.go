@@ -99,7 +99,7 @@ func (t table) title() string {
 	case y != nil && y.Take != "":
 		return "Take " + y.Take + ", and " + cmp.Or(guard, "guard the data")
 	case y != nil && len(y.Candidates()) > 0:
-		return "No measured lock fits a budget of " + rough(y.Budget.Minutes()) + " minutes " + t.lostAs() + " a year"
+		return "No measured lock fits a budget of " + budgetOf(y) + " minutes " + t.lostAs() + " a year"
 	case broken == nil && t.r.Staging != nil:
 		return "No two workers had the lock at once on your Redis"
 	case broken == nil && !t.hasFaults():
@@ -184,11 +184,11 @@ func (t table) yearChart() []document.Block {
 	}
 	percent := func(minutes float64) float64 { return 100 * min(1, minutes/max(most, 1e-9)) }
 	chart := fmt.Sprintf(`<div class="year" style="--budget:%.1f%%"><div><small>minutes %s</small><span class="budget"><b>budget: %s min</b></span></div>`,
-		percent(y.Budget.Minutes()), t.lostAs(), rough(y.Budget.Minutes()))
+		percent(y.Budget.Minutes()), t.lostAs(), budgetOf(y))
 	var withSettings []string
 	for i, col := range y.Columns {
 		if isCured(col) && col.Name != y.Take && i > 0 {
-			withSettings = append(withSettings, y.Columns[i-1].Name+" "+minutesOf(col))
+			withSettings = append(withSettings, y.Columns[i-1].Name+" "+minutesOf(y, col))
 			continue
 		}
 		tone, minutes, verdict := t.yearVerdict(col)
@@ -211,7 +211,7 @@ func (t table) yearChart() []document.Block {
 
 func (t table) yearVerdict(col year.Column) (tone document.Tone, minutes, verdict string) {
 	y := t.r.Year
-	minutes = minutesOf(col) + " min"
+	minutes = minutesOf(y, col) + " min"
 	switch {
 	case col.Unmeasured != "":
 		return unclear, "", notMeasured

@@ -2,13 +2,37 @@ package answer
 
 import (
 	"testing"
+	"time"
 
 	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/hammer/year"
 )
 
 func TestTheLabelMarksTheWriteThatLostMost(t *testing.T) {
 	timeline := tally.Timeline{Values: [][2]int64{{10, 5}, {20, 4}, {30, 20}, {40, 6}, {50, 5}}, Wrong: []int64{20, 40, 50}}
 	if at, isFound := worstWrite(timeline); at != 40 || !isFound {
 		t.Error(at, isFound)
+	}
+}
+
+func TestMinutesStandOnTheirSideOfTheBudget(t *testing.T) {
+	const usual = 3153600 * time.Millisecond // 52.56 minutes
+	for _, x := range []struct {
+		minutes year.Estimate
+		budget  time.Duration
+		want    string
+	}{
+		{year.Estimate{Mean: 33.3}, usual, "33 of 53"},
+		{year.Estimate{Mean: 52.7}, usual, "53 of 52.6"},
+		{year.Estimate{Mean: 107}, 2 * usual, "110 of 105"},
+		{year.Estimate{Mean: 105.05}, 2 * usual, "105 of 105.1"},
+		{year.Estimate{Mean: 104.4}, 104 * time.Minute, "104.4 of 104"},
+		{year.Estimate{Low: 20, Mean: 106}, 107 * time.Minute, "20 to 106 of 107"},
+		{year.Estimate{High: 1.1}, 75 * time.Second, "below 1.1 of 1.25"},
+	} {
+		y := &year.Year{Budget: x.budget, Columns: []year.Column{{Without: x.minutes}}}
+		if got := minutesOf(y, y.Columns[0]) + " of " + budgetOf(y); got != x.want {
+			t.Errorf("%+v within %s reads %q, expected %q", x.minutes, x.budget, got, x.want)
+		}
 	}
 }

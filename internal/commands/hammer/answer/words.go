@@ -18,8 +18,15 @@ import (
 	"lockchaos/internal/text/plural"
 )
 
-// heading says what the workers did.
+// heading says what the workers did, and why they may be fewer than the user's.
 func heading(r *tally.Result) string {
+	if y := r.Year; y != nil && y.Workers > r.Settings.Workers {
+		return fmt.Sprintf("%s The table has %d workers on one key, and the year all %d on %d keys.", whatRan(r), r.Settings.Workers, y.Workers, y.Keys)
+	}
+	return whatRan(r)
+}
+
+func whatRan(r *tally.Result) string {
 	s := r.Settings
 	what := "add 1 to a counter"
 	if !s.IsCounter() {

@@ -21,15 +21,22 @@ const notMeasured = "not measured"
 
 // rough writes a number with two digits that count, but a tiny one with one.
 func rough(x float64) string {
+	if x < 0.1 {
+		return withDigits(x, 1)
+	}
+	return withDigits(x, 2)
+}
+
+// mostDigits is the precision of a float64.
+const mostDigits = 16
+
+func withDigits(x float64, digits int) string {
 	if x <= 0 {
 		return "0"
 	}
-	digits := 1 - int(math.Floor(math.Log10(x)))
-	if x < 0.1 {
-		digits--
-	}
-	unit := math.Pow(10, -float64(digits))
-	text := strconv.FormatFloat(math.Round(x/unit)*unit, 'f', max(0, digits), 64)
+	decimals := digits - 1 - int(math.Floor(math.Log10(x)))
+	unit := math.Pow(10, -float64(decimals))
+	text := strconv.FormatFloat(math.Round(x/unit)*unit, 'f', max(0, decimals), 64)
 	if strings.Contains(text, ".") {
 		text = strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 	}
@@ -64,12 +71,39 @@ func amount(e year.Estimate) string {
 	return exactly(e)
 }
 
-// minutesOf gives both ends of a range.
-func minutesOf(col year.Column) string {
-	if least := rough(col.Without.Low); col.Without.Low > 0 && least != rough(col.Without.Mean) {
-		return least + " to " + rough(col.Without.Mean)
+func numberIn(text string) float64 {
+	x, _ := strconv.ParseFloat(text, 64) // withDigits has written it
+	return x
+}
+
+// budgetOf writes the minutes of the budget. Those of a share lose their fraction, unless that decides for a lock.
+func budgetOf(y *year.Year) string {
+	minutes := y.Budget.Minutes()
+	digits := max(2, len(strconv.Itoa(int(minutes))))
+	if y.Budget%time.Second == 0 {
+		digits += 2
 	}
-	return amount(col.Without)
+	misleads := func(col year.Column) bool {
+		return (col.MostMinutes() <= numberIn(withDigits(minutes, digits))) != y.Fits(col)
+	}
+	for digits < mostDigits && slices.ContainsFunc(y.Columns, misleads) {
+		digits++
+	}
+	return withDigits(minutes, digits)
+}
+
+// minutesOf gives both ends of a range. The upper one has enough digits to stand on its true side of the budget.
+func minutesOf(y *year.Year, col year.Column) string {
+	text := amount(col.Without)
+	if least := rough(col.Without.Low); col.Without.Low > 0 && least != rough(col.Without.Mean) {
+		text = least + " to " + rough(col.Without.Mean)
+	}
+	last := strings.LastIndex(text, " ") + 1
+	most, budget := text[last:], numberIn(budgetOf(y))
+	for digits := 2; digits <= mostDigits && (numberIn(most) <= budget) != y.Fits(col); digits++ {
+		most = withDigits(col.MostMinutes(), digits)
+	}
+	return text[:last] + most
 }
 
 func withInterval(e *year.Estimate) string {
@@ -143,9 +177,9 @@ func (t table) yearTable() []document.Block {
 	}
 	minutes := func(col year.Column) document.Cell {
 		if !y.Fits(col) {
-			return document.Cell{Text: minutesOf(col), Detail: "over budget", Tone: costly}
+			return document.Cell{Text: minutesOf(y, col), Detail: "over budget", Tone: costly}
 		}
-		return document.Cell{Text: minutesOf(col)}
+		return document.Cell{Text: minutesOf(y, col)}
 	}
 	holders := func(text func(year.Column) string) func(year.Column) document.Cell {
 		return func(col year.Column) document.Cell {
@@ -169,7 +203,7 @@ func (t table) yearTable() []document.Block {
 func (t table) yearTerms() (all []document.Block) {
 	y := t.r.Year
 	if hasCosts(y) {
-		all = slices.Concat(aside(joined(yearSettings(y), assumed(y))), document.Paragraphs(document.Usual, joined(cures(y, false)...)))
+		all = slices.Concat(aside(joined(yearSettings(y), assumed(y))), t.onLostChances(), document.Paragraphs(document.Usual, joined(cures(y, false)...)))
 	}
 	for _, col := range cmp.Or(y, &year.Year{}).Columns {
 		if col.Unmeasured != "" {
@@ -178,6 +212,17 @@ func (t table) yearTerms() (all []document.Block) {
 		all = append(all, aside(onRealServers(col))...)
 	}
 	return all
+}
+
+// onLostChances names the command that measures two holders again, after a "what if" with another length of a fault.
+func (t table) onLostChances() []document.Block {
+	isLost := func(col year.Column) bool {
+		return col.TwoHolders == nil && col.Unmeasured == "" && !col.IsReal && !isCured(col)
+	}
+	if !slices.ContainsFunc(t.r.Year.Columns, isLost) {
+		return nil
+	}
+	return append(aside("The saved costs cannot tell the two holders for another length of a fault. This test can:"), document.Code{Text: t.r.Command})
 }
 
 // onRealServers gives the assumption of a standby, and the reason for a range.

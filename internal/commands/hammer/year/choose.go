@@ -46,10 +46,11 @@ func (y *Year) Candidates() []Column {
 	return slices.DeleteFunc(slices.Clone(y.Columns), func(c Column) bool { return c.Unmeasured != "" || c.IsSuspect })
 }
 
-// Fits reports whether the minutes of outage fit the budget. Minutes that never happened count with their bound.
-func (y *Year) Fits(col Column) bool {
-	return max(col.Without.Mean, col.Without.High) <= y.Budget.Minutes()
-}
+// MostMinutes returns the minutes of outage. Minutes that never happened count with their bound.
+func (col Column) MostMinutes() float64 { return max(col.Without.Mean, col.Without.High) }
+
+// Fits reports whether the minutes of outage fit the budget.
+func (y *Year) Fits(col Column) bool { return col.MostMinutes() <= y.Budget.Minutes() }
 
 // Find returns the column of a name, or an empty one.
 func (y *Year) Find(name string) Column {
