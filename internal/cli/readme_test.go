@@ -27,6 +27,9 @@ var specialSteps = map[string]struct {
 	"hammer --on sim --ttl 30s --work 200ms --workers 10 --assume deaths=1h": {flags: "--faults crash --locks single"},
 	"run single/pause-after-acquire --guard none,fence-read":                 {varies: true},
 	"replay lost.zip --lock redlock":                                         {code: results.ExitUnexpected},
+
+	// This takes ten minutes, so we only parse its flags.
+	"hammer --lock redisson@4.8.0 --nodes 1,sentinel --ttl 30s --work 300ms --workers 40 --keys 10000 --assume jobs=20/s --budget 99.95%": {flags: "--help"},
 }
 
 // A reader can type the commands of the README and then those of the tutorial, in one folder.
@@ -78,7 +81,7 @@ func examplesOf(t *testing.T, page string) (all []pageExample) {
 			all = append(all, pageExample{typed, shown})
 			continue
 		}
-		for line := range strings.Lines(block[1]) {
+		for line := range strings.Lines(strings.ReplaceAll(block[1], "\\\n    ", "")) {
 			typed, _, _ := strings.Cut(line, "#")
 			all = append(all, pageExample{command: strings.TrimSpace(typed)})
 		}

@@ -71,9 +71,9 @@ func TestASmallTerminalShowsProgressAndThenTheDecision(t *testing.T) {
 			}
 		}
 	}
-	contains(t, "the first frame", live[0], "one Redis", "the holder is paused", "% done", "left")
+	contains(t, "the first frame", live[0], "one Redis", "counter", "% done", "left")
 	beforeTheYear, _, _ := strings.Cut(strings.Join(strings.Fields(strings.Join(live, " ")), " "), "Simulating a year")
-	contains(t, "the frames", beforeTheYear, "the holder is paused two holders two holders two holders", "Fault: a server restarts")
+	contains(t, "the frames", beforeTheYear, "Sentinel, with the lock alone", "Fault: a server restarts")
 	last := strings.Join(strings.Fields(strings.Join(answer[max(0, len(answer)-rows):], " ")), " ")
 	contains(t, "the last screen", last, "minutes of outage", "Guard the data with a version number", "Take Sentinel", "take one Redis", "hammer.html")
 }
