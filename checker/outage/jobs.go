@@ -31,7 +31,7 @@ func hasFailed(o *facts.Op) bool {
 // one that hangs, until a fair lock would have served it many times.
 func (m *Meter) hangs(o *facts.Op) bool {
 	const turns = 10
-	if m.r.ReturnTime(o)-o.Call.T <= Prompt {
+	if took := m.r.ReturnTime(o) - o.Call.T; took <= Prompt || o.Result() == history.Refused && took <= longestSleep { // it backs off
 		return false
 	}
 	served := slices.CompactFunc(slices.Clone(m.HoldsIn(Period{From: o.Call.T, To: m.r.ReturnTime(o)})), func(a, b Hold) bool { return a.Grant.Host == b.Grant.Host })

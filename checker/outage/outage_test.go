@@ -66,16 +66,17 @@ func TestTheOutageIsTheMeanOfTheWorkers(t *testing.T) {
 		lost   time.Duration
 		isDown bool
 	}{
-		"nothing":                   {during().jobs(2000, 9000, 1, "w1", "w2"), 0, false},
-		"all rest":                  {during().jobs(8000, 9000, 1, "w1", "w2"), 0, false},
-		"errors until the repair":   {during().tries(2000, 8000, "w1", "failed").tries(2000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w1", "w2"), 5000 * ms, true},
-		"the work comes back":       {during().tries(2000, 5000, "w1", "refused").tries(2000, 5000, "w2", "refused").jobs(5000, 9000, 1, "w1", "w2"), 2000 * ms, false},
-		"one worker rests at first": {during().tries(2000, 8000, "w1", "failed").tries(6000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w1", "w2"), 5000 * ms, true},
-		"one worker gets errors":    {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w2"), 2500 * ms, true},
-		"one worker is overtaken":   {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "refused").jobs(8000, 9000, 1, "w2"), 0, false},
-		"an acquire hangs":          {during().jobs(2000, 9000, 1, "w1").with("2000-9000 w2 acquire failed"), 3000 * ms, true},
-		"a release hangs":           {during().jobs(2100, 9000, 1, "w1").with("1990-1991 w2 acquire ok", "2000-9000 w2 release ok"), 3000 * ms, true},
-		"a prompt client hangs":     {during().tries(100, 300, "w2", "refused").jobs(2000, 9000, 1, "w1").with("2000-9000 w2 acquire ok"), 3000 * ms, true},
+		"nothing":                    {during().jobs(2000, 9000, 1, "w1", "w2"), 0, false},
+		"all rest":                   {during().jobs(8000, 9000, 1, "w1", "w2"), 0, false},
+		"errors until the repair":    {during().tries(2000, 8000, "w1", "failed").tries(2000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w1", "w2"), 5000 * ms, true},
+		"the work comes back":        {during().tries(2000, 5000, "w1", "refused").tries(2000, 5000, "w2", "refused").jobs(5000, 9000, 1, "w1", "w2"), 2000 * ms, false},
+		"one worker rests at first":  {during().tries(2000, 8000, "w1", "failed").tries(6000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w1", "w2"), 5000 * ms, true},
+		"one worker gets errors":     {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w2"), 2500 * ms, true},
+		"one worker is overtaken":    {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "refused").jobs(8000, 9000, 1, "w2"), 0, false},
+		"a refused worker backs off": {during().tries(100, 900, "w2", "refused").jobs(2000, 9000, 1, "w1").with("6000-6900 w2 acquire refused", "6900-7700 w2 acquire refused", "7700-8500 w2 acquire refused"), 0, false},
+		"an acquire hangs":           {during().jobs(2000, 9000, 1, "w1").with("2000-9000 w2 acquire failed"), 3000 * ms, true},
+		"a release hangs":            {during().jobs(2100, 9000, 1, "w1").with("1990-1991 w2 acquire ok", "2000-9000 w2 release ok"), 3000 * ms, true},
+		"a prompt client hangs":      {during().tries(100, 300, "w2", "refused").jobs(2000, 9000, 1, "w1").with("2000-9000 w2 acquire ok"), 3000 * ms, true},
 	} {
 		o := c.story.meter(t).Since(Period{From: 2000 * ms, To: facts.Forever})
 		if (o.Lost-c.lost).Abs() > 50*ms || o.IsDownAt(8000*ms) != c.isDown {
