@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/testtier"
+	"lockchaos/internal/text/redact"
 )
 
 // Each lock of testdata/evidence.py has a habit that only a day of rest, its log or its owner value gives away.
@@ -32,7 +33,7 @@ func TestEvidenceBeyondTheLockKey(t *testing.T) {
 					t.Errorf("wrong advice: %+v", b)
 				}
 			}
-			if bugNames(r) != c.bug || !strings.Contains(said, c.says) || r.ExitCode() == results.ExitInconclusive {
+			if bugNames(r) != c.bug || !strings.Contains(redact.Unmarked(said), c.says) || r.ExitCode() == results.ExitInconclusive {
 				t.Errorf("got the bugs %q, want %q and %q: %s %s", bugNames(r), c.bug, c.says, r.Answer(), said)
 			}
 		})

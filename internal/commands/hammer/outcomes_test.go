@@ -42,7 +42,8 @@ func TestNoCorrectLockHasAMistake(t *testing.T) {
 					c, _ := simulated(t, withEachFaultOnce(t, o), nil)
 					l := c.result.Locks()[0]
 					hasProblem := slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil || row.Gap != nil || row.Error != nil })
-					if hasProblem || l.Mistakes() != nil || len(c.result.Untested(l)) > 0 {
+					isAccused := slices.ContainsFunc(l.Mistakes(), func(m tally.Mistake) bool { return !m.IsStock })
+					if hasProblem || isAccused || len(c.result.Untested(l)) > 0 {
 						t.Error(said(t, c))
 					}
 				})

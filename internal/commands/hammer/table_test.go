@@ -62,7 +62,7 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 		}, 0, []string{"bare majority, then clock jump two holders"}},
 		"a failover outlasts the lease":         {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a machine dies back in 6", "lease 30 s, down-after 30 s", "* Minutes longer"}},
 		"the lease outlasts a failover":         {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"a machine dies back in 3"}},
-		"replicas lag for a slow failover":      {"lagging-crash", "sentinel", func(o *Options) { o.DownAfter = 10 * time.Second }, 0, []string{"replicas lag two holders *", "outlasts the failover. Seen at 16 s."}},
+		"replicas lag for a slow failover":      {"lagging-crash", "sentinel", func(o *Options) { o.DownAfter = 10 * time.Second }, 0, []string{"replicas lag two holders *", "outlasts the failover. Seen with a lease of 16 s."}},
 		"replicas lag for a long lease":         {"lagging-crash", "sentinel", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"replicas lag two holders Updates"}},
 		"a master hangs just before an acquire": {"server-pause", "sentinel", func(o *Options) { o.TTL = 3 * time.Second }, 0, []string{"a server hangs two holders Updates"}},
 		"a planned failover at a long lease":    {"planned-failover", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = 8*time.Second, 2 }, 0, []string{"a planned failover two holders"}},

@@ -74,7 +74,7 @@ func (t table) conditionsOf(l *tally.Lock, k *plan.Kind, tries tally.Cell) (all 
 	}
 	switch {
 	case broke && t.hasLongerLease(k):
-		all = append(all, "Only if the lease outlasts the failover. Seen at "+duration.Exact(t.r.Settings.LaggingTTL)+".")
+		all = append(all, "Only if the lease outlasts the failover. Seen with a lease of "+duration.Exact(t.r.Settings.LaggingTTL)+".")
 		if work := l.Cell(k).WorstWork(); work == tally.Down || work == tally.Stuck {
 			all = append(all, "The work was "+string(work)+", too.")
 		}
