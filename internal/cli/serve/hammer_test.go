@@ -191,9 +191,13 @@ func TestTheTableOfManyLocksFitsTheFirstScreen(t *testing.T) {
 	o.Assume = quickYear
 	page, x := mailedPage(t, o), newTab(t)
 	x.do(t, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(page))
-	x.expect(t, "on the first screen", map[string]string{`document.querySelector(".breaks table").getBoundingClientRect().bottom <= innerHeight`: "true"})
+	x.expect(t, "on the first screen", map[string]string{
+		`/^(FAILED|Inconclusive).*|$/.exec(document.querySelector("h1").innerText)[0]`:          "",
+		`document.querySelector(".breaks table").getBoundingClientRect().bottom <= innerHeight`: "true",
+	})
 	x.do(t, chromedp.EmulateViewport(390, 800))
 	x.expect(t, "on a phone", map[string]string{`getComputedStyle(document.querySelector(".breaks td[data-name]"), "::before").content`: `"one Redis"`})
+	x.checkLayout(t, page)
 }
 
 func TestTheFirstScreenOfAHammerHasTheAnswer(t *testing.T) {

@@ -229,7 +229,7 @@ func (c *analyser) usualHandover() time.Duration {
 	for i := 1; i < len(c.lock.Grants); i++ {
 		before, g := c.lock.Grants[i-1], c.lock.Grants[i]
 		switch {
-		case len(before.Releases) == 0, c.activeFault(before.Returned(), g.Returned()) != nil:
+		case len(before.Releases) == 0, c.activeFault(before.Returned(), g.Returned()) != nil, c.stayedTaken(before.Releases[0], g):
 			missed = nil
 		case g.Host == before.Host:
 			missed = append(missed, period{From: before.Releases[0].Call.T, To: g.Got()})
@@ -242,6 +242,13 @@ func (c *analyser) usualHandover() time.Duration {
 		}
 	}
 	return outage.Median(free)
+}
+
+// stayedTaken reports whether a release failed, and a worker was then refused before the next grant.
+func (c *analyser) stayedTaken(release *facts.Op, next *facts.Grant) bool {
+	return release.Result() != history.OK && slices.ContainsFunc(c.lock.Acquires, func(o *facts.Op) bool {
+		return o.Result() == history.Refused && release.Call.Seq < o.Call.Seq && o.Call.Seq < next.Call().Seq
+	})
 }
 
 // firstTries returns for each successful acquire when its worker began to ask, after its last grant.
