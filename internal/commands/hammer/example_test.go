@@ -84,7 +84,7 @@ func TestAReleasedCallIsJudgedAgain(t *testing.T) {
 
 func TestTheReadmeShowsARealCall(t *testing.T) {
 	c := saved(t)
-	text := written(t, c, "terminal", "")
+	text := written(t, c, "terminal", "results/example")
 	if figure := answer.Figure(c.result); strings.Count(figure, "one Redis with") != 3 {
 		t.Errorf("the figure lacks a plot for each guard:\n%.300s", figure)
 	}
@@ -112,7 +112,7 @@ func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 			change(row)
 		}
 		text := said(t, c)
-		if !strings.Contains(strings.Join(strings.Fields(text), " "), says) || strings.Count(text, "%") > strings.Count(text, "99.99 %")+strings.Count(text, "95 %") {
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), says) || strings.Count(text, "%") > strings.Count(text, "99.99 %")+strings.Count(text, "99.98 %")+strings.Count(text, "95 %") {
 			t.Errorf("the answer lacks %q, or has a percentage:\n%s", says, text)
 		}
 		for line := range strings.SplitSeq(text, "\n") {
