@@ -181,7 +181,7 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 	}
 	expect(t, c, results.ExitExpected, "the holder dies ok ok ok a server restarts empty two holders two holders two holders *",
 		"a machine dies down recovers down † and its replicas lag n/a two holders ‡ n/a a server hangs down two holders down †",
-		"a lock command arrives late ok ok two holders †", "with a fencing token 0, stuck 0, stuck 0 with a version number 0 0 0",
+		"a lock command arrives late ok ok two holders †", "with a fencing token 0, stuck § 0, stuck § 0 with a version number 0 0 0",
 		"* Only if the holder has just three of five servers. † With stock redsync.", "‡ Only if the lease outlasts the failover. Seen with a lease of 4 s.",
 		fmt.Sprintf("Updates lost with the lock alone %d of %d", c.result.Rows[0].Lost, c.result.Rows[0].Added),
 		"Porcupine confirms two holders with each lock: DIR/porcupine.html",

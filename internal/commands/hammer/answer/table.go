@@ -209,6 +209,8 @@ func (t table) dataCell(row *tally.Row) cell {
 		return cell{Text: fmt.Sprintf("%d of %d", max(row.WrongWrites, 1), row.Added), Tone: bad}
 	case lacksEvidence:
 		return untestedCell
+	case row.IsStuck() && len(row.StuckFences()) > 0:
+		return cell{Text: "0, stuck", Tone: costly, Notes: []string{"The tokens fell back, so the fence refused every worker until we repaired it."}}
 	case row.IsStuck():
 		return cell{Text: "0, stuck", Tone: costly}
 	case !row.Guarded && (row.TwoHolders > 0 || t.r.IsRandom()): // each guard gets other random faults
