@@ -85,7 +85,8 @@ func isSettingOrFlag(word string) bool {
 // misspelt refuses a name that is almost a known one. To skip it would put a default in place of the user's value.
 func misspelt(name string) error {
 	const shortest, longest = 8, 40
-	if Name(name) != "" || len(name) < shortest || len(name) > longest {
+	const beginsAKnownOne = "repl-diskless-sync" // a setting of Redis that does not matter to a lock
+	if Name(name) != "" || name == beginsAKnownOne || len(name) < shortest || len(name) > longest {
 		return nil
 	}
 	if meant, edits := nearest.Name(strings.ReplaceAll(name, "_", "-"), Names()); edits <= 2 {

@@ -111,8 +111,8 @@ var refusals = map[string]string{
 	"masterauth \nappendonly yes\nsave \n":                  "a.conf:1: this setting has lost its value",
 
 	"#\nport 1\nbind hush\nrequirepass hush": "a.conf:2: no given file has a setting that matters to a lock",
-	"{\n\"databases\": \"10\"\n}":           "a.conf:1: no given file has a setting",
-	"databases\n10\n":                       "a.conf:1: no given file has a setting",
+	"{\n\"databases\": \"10\"\n}":            "a.conf:1: no given file has a setting",
+	"databases\n10\n":                        "a.conf:1: no given file has a setting",
 	"databases\t16\n":                        ":stock",
 	"port 1\nsentinel myid hush":             "a.conf:1: no given file has a setting",
 
