@@ -96,6 +96,12 @@ func TestReleasedLibraries(t *testing.T) {
 	}
 }
 
+func TestAListedBugFailsNoHammerAtItsWorstMoment(t *testing.T) {
+	testtier.In(t, testtier.Languages)
+	c := newUser(t).chaos("hammer", "--locks", "redsync@4.18.1:nodes=5", "--ttl", "3s", "--faults", "late-command", "--guard", "none", "--workers", "3")
+	c.expect(t, results.ExitExpected, "two holders", "late-release")
+}
+
 func TestLibrariesFollowTheMasterOfSentinel(t *testing.T) {
 	testtier.In(t, testtier.Languages)
 	cured := func(library, client string) string {
@@ -108,7 +114,7 @@ func TestLibrariesFollowTheMasterOfSentinel(t *testing.T) {
 	}, ",")
 	c := newUser(t).chaos("hammer", "--locks", locks, "--faults", "crash", "--guard", "none", "--for", "15s", "--format", "markdown")
 	c.expect(t, results.ExitExpected, "ioredis")
-	if back := strings.Count(c.out.String(), "back in "); back != 5 {
+	if back := strings.Count(c.out.String(), "| recovers"); back != 5 {
 		t.Errorf("%d of 5 locks came back:\n%s", back, &c.out)
 	}
 }

@@ -56,10 +56,12 @@ func nameOf(f checker.Finding) string { return strings.ReplaceAll(f.Kind(), "/",
 // Accepts reports whether the user has accepted a mistake, by its name or by its finding. A known bug of a library with
 // its default settings needs no such entry.
 func (r *Result) Accepts(m Mistake) bool {
-	return m.IsStock || slices.ContainsFunc(r.Accept, func(name string) bool {
-		hasCauses := name == checker.DoubleGrant || name == checker.EarlyLoss
-		return name == m.Name || hasCauses && strings.HasPrefix(m.Name, name)
-	})
+	return m.IsStock || slices.ContainsFunc(r.Accept, m.isNamed)
+}
+
+func (m Mistake) isNamed(name string) bool {
+	hasCauses := name == checker.DoubleGrant || name == checker.EarlyLoss
+	return name == m.Name || hasCauses && strings.HasPrefix(m.Name, name)
 }
 
 // If a run has this many excused findings of one name, the answer reports them as a doubt.
@@ -163,9 +165,12 @@ func (c *analyser) mistakeOf(f checker.Finding) Mistake {
 	return c.asListed(m)
 }
 
+// listedBugs returns those of a library at its defaults. The settings own_* keep these.
 func listedBugs(s *scenario.Scenario) []*bugs.Bug {
-	if len(s.Lock.Settings) > 0 {
-		return nil
+	for name := range s.Lock.Settings {
+		if !strings.HasPrefix(name, "own_") {
+			return nil
+		}
 	}
 	return bugs.OfHost(s.Lock.Command, len(s.DataNodes()), bugs.Unchecked)
 }
@@ -174,7 +179,7 @@ func listedBugs(s *scenario.Scenario) []*bugs.Bug {
 func (c *analyser) asListed(m Mistake) Mistake {
 	isShown := func(name string) bool { return slices.Contains(accept.Findings(name), m.Name) }
 	i := slices.IndexFunc(c.listed, func(b *bugs.Bug) bool {
-		return slices.ContainsFunc(b.Shows, isShown) || strings.ReplaceAll(b.Finding, "/", "-") == m.Name
+		return slices.ContainsFunc(b.Shows, isShown) || m.isNamed(strings.ReplaceAll(b.Finding, "/", "-"))
 	})
 	if i >= 0 && c.hasFixedTurns() {
 		m.Known, m.IsStock = c.listed[i].Library.Name+"/"+c.listed[i].Name(), true
