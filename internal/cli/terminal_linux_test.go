@@ -73,7 +73,7 @@ func TestASmallTerminalShowsProgressAndThenTheDecision(t *testing.T) {
 	}
 	contains(t, "the first frame", live[0], "one Redis", "counter", "% done", "left")
 	beforeTheYear, _, _ := strings.Cut(strings.Join(strings.Fields(strings.Join(live, " ")), " "), "Simulating a year")
-	contains(t, "the frames", beforeTheYear, "Sentinel, with the lock alone", "Fault: a server restarts")
+	contains(t, "the frames", beforeTheYear, "Sentinel, unfenced", "Fault: a server restarts")
 	last := strings.Join(strings.Fields(strings.Join(answer[max(0, len(answer)-rows):], " ")), " ")
 	contains(t, "the last screen", last, "minutes of outage", "Guard the data with a version number", "Take Sentinel", "take one Redis", "hammer.html")
 }
