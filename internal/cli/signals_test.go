@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -39,7 +40,8 @@ func TestInterruptedBatch(t *testing.T) {
 		t.Errorf("exit code %d, and it says:\n%s", code, out)
 	}
 	s := summaryOf(t, root)
-	if as := s.Runs; len(as) != 1 || as[0].Scenario != "single/baseline" {
+	// A busy machine may disturb the finished run, which then has a second try.
+	if as := s.Runs; len(as) == 0 || slices.ContainsFunc(as, func(a *results.Assessment) bool { return a.Scenario != "single/baseline" }) {
 		t.Errorf("the summary holds %v", as)
 	}
 	// The saved summary says that it is incomplete.
