@@ -70,7 +70,7 @@ func (j *job) hadBadLuck(k *plan.Kind, s tally.Settings) bool {
 // has shown enough.
 func leftOver(ended []*job) (jobs []*job) {
 	for _, j := range ended {
-		if j.counts == nil || j.counts.LastTry.Number == 0 || j.counts.Stuck == nil && !j.counts.LastTry.StuckFence {
+		if j.counts == nil || j.counts.LastTry.Number == 0 || j.counts.Stuck == nil && j.counts.LastTry.Work != tally.Stuck {
 			continue
 		}
 		last := j.counts.LastTry

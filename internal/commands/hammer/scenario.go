@@ -7,6 +7,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -80,6 +81,9 @@ func (c *Call) addTimeLimits(s *scenario.Scenario, l *lock, r round) {
 		return
 	}
 	patience := max(surely*max(ttl, set.MostWork), leastPatience) * time.Duration(holdsForAWrite(set))
+	if c.isSideBySide() { // each long lease counts. A late acquire can cost a second one, after TCP has retransmitted it
+		patience = min(patience, 2*max(ttl, set.MostWork)*time.Duration(holdsForAWrite(set))+year.LongestBackoff)
+	}
 	patience = max(patience, l.Timers().Recovery()+leastPatience/2)
 	s.Deadline = locks.Duration(end + patience)
 	for _, f := range s.Faults {

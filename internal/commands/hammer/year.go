@@ -149,6 +149,9 @@ func (c *Call) yearLockOf(l *lock, text string) *yearLock {
 	x.Column = year.Column{Name: c.nameOf(l), Lock: text, Machines: l.Machines, Voters: cmp.Or(l.System.Sentinels, l.Machines), Client: l.Client, Renews: l.Lock.Watchdog}
 	counted := c.result.Lock(c.nameOf(l))
 	x.IsSuspect = c.result.IsInconclusive() || !c.result.IsSound(counted)
+	for _, t := range counted.Tries().WithWork(tally.Stuck) { // the year's single run may miss what a busy key has shown
+		x.IsSuspect = x.IsSuspect || c.year.Keys == 1 && !t.StuckFence
+	}
 	for _, k := range c.result.Kinds() {
 		x.Broken += min(1, counted.Incidents(k.Name))
 	}

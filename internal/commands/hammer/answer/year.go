@@ -80,7 +80,7 @@ func numberIn(text string) float64 {
 func budgetOf(y *year.Year) string {
 	minutes := y.Budget.Minutes()
 	digits := max(2, len(strconv.Itoa(int(minutes))))
-	if y.Budget%time.Second == 0 {
+	if y.Budget%time.Second == 0 && minutes < 100 {
 		digits += 2
 	}
 	misleads := func(col year.Column) bool {

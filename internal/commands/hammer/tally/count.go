@@ -38,7 +38,9 @@ type Run struct {
 	HasOneServer bool
 	// mayOverrun is set if the user has chosen work that outlasts the lease. Such a holder reads, but does not write.
 	mayOverrun bool
-	isRandom   bool
+	// patience is the time without progress after which the runner gives up, or 0.
+	patience time.Duration
+	isRandom bool
 	// machineTime is the time of the faults, summed over the machines.
 	machineTime time.Duration
 	redsync     redsyncUse
@@ -61,7 +63,8 @@ func RunOf(h *history.History, s *scenario.Scenario) Run {
 	outlastsLease := func(work locks.Duration) bool { return outage.MayOverrun(work.D(), s.Lock.TTL.D()) }
 	return Run{
 		History: h, HasOneServer: servers == 1, mayOverrun: slices.ContainsFunc(s.Workload.Work, outlastsLease), redsync: redsyncUseOf(s.Lock),
-		listed: listedBugs(s), isRandom: s.About == RandomAbout || isNamedAfterCause, machineTime: s.Workload.For.D() * time.Duration(s.Hosts+servers),
+		patience: s.Workload.Recover.D(), listed: listedBugs(s),
+		isRandom: s.About == RandomAbout || isNamedAfterCause, machineTime: s.Workload.For.D() * time.Duration(s.Hosts+servers),
 	}
 }
 
@@ -159,6 +162,7 @@ func Count(run Run) (*Counts, error) {
 	} else {
 		c.countTries(n)
 		c.confirmLongLease(n)
+		c.blameKeptKey(n)
 	}
 	for i, m := range n.Mistakes {
 		n.Mistakes[i].Exhibit = c.exhibitOfMistake(m)

@@ -42,15 +42,19 @@ func (c *analyser) end() time.Duration {
 	return c.r.End().T
 }
 
-// stuckLeases is the time without work that makes a lock stuck. A slow run may reach its deadline in a shorter
-// outage. The runner gives up a run after twelve leases.
-const stuckLeases = 9
+// stuckTime is the time without work that makes a lock stuck. A slow run may reach its deadline in a shorter outage.
+func (c *analyser) stuckTime() time.Duration {
+	const leases = 12
+	return min(leases*c.ttl(), cmp.Or(c.patience, facts.Forever)) * 3 / 4
+}
 
 // ending is empty if each worker got the lock until the end.
 type ending struct {
 	isStuck bool
 	// waiting has the workers that had been without the lock for long, and still asked for it.
 	waiting []string
+	// kept is the key that kept them out, if it has outlived each release of a worker that still works.
+	kept *facts.Tenure
 	// doubt is set if a busy machine or a lost server may be the reason. Under load, the timeouts of a library can fail each acquire.
 	doubt string
 }
@@ -72,7 +76,7 @@ func (c *analyser) findEnding() (x ending) {
 		}
 	}
 	end := c.end()
-	quiet := end - stuckLeases*c.ttl()
+	quiet := end - c.stuckTime()
 	lastCall := map[string]*facts.Op{}
 	for _, o := range c.r.Ops {
 		lastCall[o.Call.Host] = o
@@ -88,6 +92,11 @@ func (c *analyser) findEnding() (x ending) {
 		}
 	}
 	x.isStuck = !hasFinished && c.lastWork() < quiet
+	for _, t := range c.lock.Grants[len(c.lock.Grants)-1].Tenures {
+		if !c.isRandom && !x.isStuck && x.waiting != nil && len(t.Grants) > 1 && t.Grants[0].Got() < quiet {
+			x.kept = t
+		}
+	}
 	switch stalled := c.r.LongestStall(quiet, end); {
 	case stalled <= (end-quiet)/10:
 		return x
@@ -143,6 +152,7 @@ func (c *analyser) judgeEnding(n *Counts) {
 	case c.ending.doubt != "":
 		n.Stranded, n.Service = nil, nil
 		n.Gap = c.problem(c.ending.doubt)
+	case c.ending.kept != nil: // a mistake
 	case n.Stranded != nil, slices.ContainsFunc(c.faults, func(f *fault) bool { return f.failedEnd() != nil }): // see gap
 	case c.ending.isStuck:
 		n.Stuck = c.problem(c.stuckWords(n.LastTry))

@@ -7,12 +7,15 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/facts"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/accept"
 	"lockchaos/internal/engine/libraries/bugs"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
 )
 
 // Mistake fails a call, unless the user accepts it. It is a finding that the checker blames on the client, or two
@@ -105,6 +108,21 @@ func (c *analyser) confirmLongLease(n *Counts) {
 	}
 }
 
+// blameKeptKey replaces the orphans of a run whose key has outlived each release. The checker sees only the last one.
+func (c *analyser) blameKeptKey(n *Counts) {
+	t := c.ending.kept
+	if t == nil {
+		return
+	}
+	first := t.Grants[0]
+	m := Mistake{Name: checker.Orphan, Run: c.Dir, From: t.Set.T, To: t.Grants[1].Got() + c.ttl()}
+	m.Words = fmt.Sprintf("Each release of %s left the key%s, and its next acquire entered again. So %s got the lock no more",
+		first.Host, c.afterTry(n.LastTry, c.end()), plural.List(c.ending.waiting, "and"))
+	isOrphan := func(old Mistake) bool { return old.Name == m.Name && old.From >= m.From }
+	n.Mistakes, n.Doubts = slices.DeleteFunc(n.Mistakes, isOrphan), slices.DeleteFunc(n.Doubts, isOrphan)
+	addByName(&n.Mistakes, c.asListed(m))
+}
+
 // blamesClient leaves out the consequences of another mistake, so that one name accepts them all. A stuck lock has an
 // exit code of its own, and so has one that never worked.
 func (c *analyser) blamesClient(f checker.Finding) bool {
@@ -175,16 +193,36 @@ func listedBugs(s *scenario.Scenario) []*bugs.Bug {
 	return bugs.OfHost(s.Lock.Command, len(s.DataNodes()), bugs.Unchecked)
 }
 
-// asListed names a library's known bug if a fault has aimed at the moment that shows it. The user cannot fix that.
+// asListed names a library's known bug if a fault has aimed at the moment that shows it, or if an acquire that timed out
+// has left the key. The user cannot fix that.
 func (c *analyser) asListed(m Mistake) Mistake {
 	isShown := func(name string) bool { return slices.Contains(accept.Findings(name), m.Name) }
+	isLate := m.Name == checker.Orphan && c.hasLateAcquire(m.From)
 	i := slices.IndexFunc(c.listed, func(b *bugs.Bug) bool {
-		return slices.ContainsFunc(b.Shows, isShown) || m.isNamed(strings.ReplaceAll(b.Finding, "/", "-"))
+		isAimedAt := c.hasFixedTurns() && (slices.ContainsFunc(b.Shows, isShown) || m.isNamed(strings.ReplaceAll(b.Finding, "/", "-")))
+		return isAimedAt || isLate && slices.Contains(b.Shows, "acquire-outlives-error")
 	})
-	if i >= 0 && c.hasFixedTurns() {
+	if i >= 0 {
 		m.Known, m.IsStock = c.listed[i].Library.Name+"/"+c.listed[i].Name(), true
 	}
 	return m
+}
+
+// hasLateAcquire reports whether the key at a time belongs to a worker whose acquire timed out after its last grant before
+// that key.
+func (c *analyser) hasLateAcquire(at time.Duration) bool {
+	return slices.ContainsFunc(c.r.Tenures, func(t *facts.Tenure) bool {
+		isLate := false
+		if t.Set.T > at || t.End != nil && t.End.T < at {
+			return false
+		}
+		for _, o := range c.lock.Acquires {
+			if o.Call.Host == t.Host && o.Ret != nil && o.Ret.Seq < t.Set.Seq {
+				isLate = o.Result() == history.Unknown || isLate && o.Result() != history.OK
+			}
+		}
+		return isLate
+	})
 }
 
 // addTwoLeases adds two valid leases without a fault as a mistake, unless one of the client explains them. The checker

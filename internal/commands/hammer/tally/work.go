@@ -33,7 +33,7 @@ func (c *analyser) workIn(f *fault, end time.Duration) (Tries, period) {
 	switch {
 	case c.hasStuckFence(struck, end):
 		t.Work, t.StuckFence = Stuck, true
-	case isLast && c.ending.isStuck:
+	case isLast && (c.ending.isStuck || c.ending.kept != nil):
 		t.Work = Stuck
 	case c.costsOnlyALease(f, end):
 		t.Work = Held

@@ -29,8 +29,8 @@ const (
 	afterFailover, lastLook = 2 * time.Minute, 10 * time.Second
 	// withoutFailover is the time after which we repair a server that nothing can replace.
 	withoutFailover = time.Minute
-	// longestBackoff is the longest time between two retransmissions of TCP.
-	longestBackoff = 2 * time.Minute
+	// LongestBackoff is the longest time between two retransmissions of TCP.
+	LongestBackoff = 2 * time.Minute
 )
 
 // RealPlan has the runs that measure one lock.
@@ -99,7 +99,7 @@ func (l *Lab) longestRealFault() time.Duration {
 func (r *RealRun) window() window {
 	w := r.lab.windowOf(r.try)
 	w.settled = max(w.settled, r.moment.at+r.lab.recovery())
-	w.deadline = w.last + longestBackoff
+	w.deadline = w.last + LongestBackoff
 	return w
 }
 
