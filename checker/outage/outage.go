@@ -116,6 +116,9 @@ type Outage struct {
 	jobs []Period
 }
 
+// mostTurns is how many rivals may work between two late times of one outage. After more, the job has only been queueing.
+const mostTurns = 3
+
 // IsDownAt reports whether a job was late both before and after a time.
 func (o Outage) IsDownAt(t time.Duration) bool {
 	return slices.ContainsFunc(o.jobs, func(p Period) bool { return p.From <= t && t <= p.To })
@@ -144,7 +147,7 @@ func (m *Meter) measure(from time.Duration, part func(Period) Period) (o Outage)
 		}
 	}
 	for _, x := range m.late {
-		var whole Period
+		first := len(o.jobs)
 		for i, p := range x.late {
 			counted := part(p)
 			if counted.Length() == 0 {
@@ -155,11 +158,12 @@ func (m *Meter) measure(from time.Duration, part func(Period) Period) (o Outage)
 				lost += m.restBefore(x)
 			}
 			o.Lost += lost / time.Duration(m.workersAt(counted.From, hanging))
-			whole = Period{From: cmp.Or(whole.From, counted.From), To: counted.To}
-		}
-		if whole.To > 0 {
-			o.jobs = append(o.jobs, whole)
-			o.Period = Period{From: min(cmp.Or(o.From, whole.From), whole.From), To: max(o.To, whole.To)}
+			o.Period = Period{From: min(cmp.Or(o.From, counted.From), counted.From), To: max(o.To, counted.To)}
+			if last := len(o.jobs) - 1; last >= first && len(m.HoldsIn(Period{From: o.jobs[last].To, To: counted.From})) <= mostTurns {
+				o.jobs[last].To = counted.To
+			} else {
+				o.jobs = append(o.jobs, counted)
+			}
 		}
 	}
 	return o

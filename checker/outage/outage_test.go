@@ -73,6 +73,7 @@ func TestTheOutageIsTheMeanOfTheWorkers(t *testing.T) {
 		"one worker rests at first":  {during().tries(2000, 8000, "w1", "failed").tries(6000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w1", "w2"), 5000 * ms, true},
 		"one worker gets errors":     {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "failed").jobs(8000, 9000, 1, "w2"), 2500 * ms, true},
 		"one worker is overtaken":    {during().jobs(2000, 8000, 1, "w1").tries(2000, 8000, "w2", "refused").jobs(8000, 9000, 1, "w2"), 0, false},
+		"a late worker only queues":  {during().tries(2000, 4000, "w1", "refused").jobs(4000, 9000, 1, "w1").tries(2000, 11000, "w2", "refused").jobs(11000, 12000, 1, "w2"), 1000 * ms, false},
 		"a refused worker backs off": {during().tries(100, 900, "w2", "refused").jobs(2000, 9000, 1, "w1").with("6000-6900 w2 acquire refused", "6900-7700 w2 acquire refused", "7700-8500 w2 acquire refused"), 0, false},
 		"an acquire hangs":           {during().jobs(2000, 9000, 1, "w1").with("2000-9000 w2 acquire failed"), 3000 * ms, true},
 		"a release hangs":            {during().jobs(2100, 9000, 1, "w1").with("1990-1991 w2 acquire ok", "2000-9000 w2 release ok"), 3000 * ms, true},
