@@ -97,7 +97,7 @@ func (f *codeFile) findCallers(content string, s *survey) []*Lock {
 	for at, word := range wordsIn(content) {
 		wrappers, aliased := aliases[word]
 		if !aliased {
-			wrappers = s.byName[word]
+			wrappers = closest(s.byName[word], f.name)
 		}
 		for _, w := range wrappers {
 			end := at + len(word)

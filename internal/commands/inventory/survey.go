@@ -1,6 +1,8 @@
 package inventory
 
 import (
+	"cmp"
+	"fmt"
 	"path"
 	"strings"
 	"sync"
@@ -10,7 +12,8 @@ import (
 
 // survey is what the whole code base says about the wrappers of one level.
 type survey struct {
-	byName map[string][]*wrapper
+	byName map[string][]copies
+	homes  map[[2]string]bool // the name and the file of each wrapper
 	types  map[string]bool
 
 	mu      sync.Mutex
@@ -31,11 +34,36 @@ func newHolder(file, name, kind string) holder {
 	return holder{"", name, kind}
 }
 
+// copies has wrappers that look the same to a caller, as in the services of one repository, under each folder above them.
+type copies map[string][]*wrapper
+
+// closest returns the copies that share the deepest folder with a file.
+func closest(all []copies, file string) (near []*wrapper) {
+	for _, c := range all {
+		dir := path.Dir(file)
+		for c[dir] == nil {
+			dir = path.Dir(dir)
+		}
+		near = append(near, c[dir]...)
+	}
+	return near
+}
+
 func newSurvey(level []*wrapper) *survey {
-	s := &survey{byName: map[string][]*wrapper{}, types: map[string]bool{}, holders: map[holder]bool{}, rivals: map[string]bool{}}
+	byLook := map[string]copies{}
+	s := &survey{byName: map[string][]copies{}, homes: map[[2]string]bool{}, types: map[string]bool{}, holders: map[holder]bool{}, rivals: map[string]bool{}}
 	for _, w := range level {
-		name := strings.TrimRight(w.name, "?!")
-		s.byName[name] = append(s.byName[name], w)
+		name, file := strings.TrimRight(w.name, "?!"), cmp.Or(w.inner, &Lock{}).File
+		look := fmt.Sprintln(w.name, w.form, w.class, w.types, w.object, w.arity, path.Base(path.Dir(file)), path.Base(file))
+		if byLook[look] == nil {
+			byLook[look] = copies{}
+			s.byName[name] = append(s.byName[name], byLook[look])
+		}
+		for dir := file; dir != "."; {
+			dir = path.Dir(dir)
+			byLook[look][dir] = append(byLook[look][dir], w)
+		}
+		s.homes[[2]string{name, file}] = true
 		for _, t := range w.types {
 			s.types[t] = w.class != "" || w.inner == nil || s.types[t]
 		}
@@ -68,10 +96,7 @@ func (s *survey) read(file, content string) (mentions bool) {
 			}
 		}
 		if s.byName[word] != nil {
-			mentions, rival = true, defining.MatchString(before) && !strings.HasSuffix(after, ";")
-			for _, w := range s.byName[word] {
-				rival = rival && (w.inner == nil || w.inner.File != file)
-			}
+			mentions, rival = true, defining.MatchString(before) && !strings.HasSuffix(after, ";") && !s.homes[[2]string{word, file}]
 		}
 		s.mu.Lock()
 		if name != "" {
@@ -97,7 +122,7 @@ func (s *survey) defaultImports(file, content string) map[string][]*wrapper {
 		return found
 	}
 	for _, all := range s.byName {
-		for _, w := range all {
+		for _, w := range closest(all, file) {
 			if !w.isDefault || !strings.Contains(content, w.types[0]) {
 				continue
 			}

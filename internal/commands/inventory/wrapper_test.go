@@ -54,6 +54,21 @@ func TestWrappers(t *testing.T) {
 	}
 }
 
+func TestACallerBelongsToTheClosestCopyOfAWrapper(t *testing.T) {
+	code := fstest.MapFS{}
+	for service, uses := range map[string]int{"billing": 1, "mail": 2} {
+		code[service+"/app/locks.py"] = &fstest.MapFile{Data: []byte("import redis\ndef take_lock(name):\n    return redis.Redis().lock(name, timeout=5)\n")}
+		code[service+"/main.py"] = &fstest.MapFile{Data: []byte("from app.locks import take_lock\n" + strings.Repeat("with take_lock('a'):\n    work()\n", uses))}
+	}
+	var callers []int
+	for _, l := range search(t, code).Locks {
+		callers = append(callers, l.Callers)
+	}
+	if want := []int{1, 0, 2, 0, 0}; !slices.Equal(callers, want) {
+		t.Errorf("callers %v, expected %v", callers, want)
+	}
+}
+
 // An import without a use is reported, and the register can then name the function that locks.
 func TestNamedWrapper(t *testing.T) {
 	code := fstest.MapFS{"a.js": {Data: []byte("import Redlock from 'redlock';\nturns.run('pay', pay);\nqueue.run('pay');\n")}}
