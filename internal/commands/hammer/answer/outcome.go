@@ -78,6 +78,8 @@ func (t table) conditionsOf(l *tally.Lock, k *plan.Kind, tries tally.Cell) (all 
 		if work := l.Cell(k).WorstWork(); work == tally.Down || work == tally.Stuck {
 			all = append(all, "The work was "+string(work)+", too.")
 		}
+	case k == plan.LaggingCrash && tries[0].Outcome == tally.Down && tries[0].Saw == "" && !t.r.CountsStandstills():
+		all = append(all, "Jobs were late until the replicas had caught up.")
 	case k.Of != nil && k.Of.WithBareMajority() == k && l.Voters > 0:
 		all = append(all, fmt.Sprintf("Only if the holder has just %s of %s servers.", inWords(l.Voters/2+1), inWords(l.Voters)))
 	case k.Of != nil && k.Of.WithBareMajority() == k:

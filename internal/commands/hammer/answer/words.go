@@ -113,7 +113,7 @@ func problems(r *tally.Result) (all, accepted []string) {
 			switch {
 			case m.IsStock && slices.Contains(tableOf(r).faultCell(l, plan.LateCommand).Notes, stockRedsync):
 			case m.IsStock && m.Name == checker.Orphan:
-				accepted = append(accepted, fmt.Sprintf("%s has a bug that does not fail the test. %s. %s", l.Name, m.Words, knownBug(m)))
+				accepted = append(accepted, fmt.Sprintf("%s has a bug that does not fail the test: %s. %s", l.Name, m.Words, knownBug(m)))
 			case m.IsStock:
 				accepted = append(accepted, fmt.Sprintf("%s has %s, which does not fail the test. %s", l.Name, m.Name, knownBug(m)))
 			case r.Accepts(m):

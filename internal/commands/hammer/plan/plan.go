@@ -42,7 +42,7 @@ func (t Times) linger() time.Duration { return time.Second + t.Work }
 
 // watch returns the times of a fault whose outage is measured. See outage.Times.Watch.
 func (t Times) watch(k *Kind) (linger, most time.Duration) {
-	return outage.Times{TTL: t.TTL, Turn: t.Work + t.Rest, Timeout: t.Timeout}.Watch(k.Silences || k.Name == "lagging-crash")
+	return outage.Times{TTL: t.TTL, Turn: t.Work + t.Rest, Timeout: t.Timeout}.Watch(k.Silences)
 }
 
 // grace is the time that a failover may take beyond Times.Failover. With it, a client that has a timeout of 5 s comes

@@ -114,10 +114,9 @@ func (c *analyser) blameKeptKey(n *Counts) {
 	if t == nil {
 		return
 	}
-	first := t.Grants[0]
 	m := Mistake{Name: checker.Orphan, Run: c.Dir, From: t.Set.T, To: t.Grants[1].Got() + c.ttl()}
-	m.Words = fmt.Sprintf("Each release of %s left the key%s, and its next acquire entered again. So %s got the lock no more",
-		first.Host, c.afterTry(n.LastTry, c.end()), plural.List(c.ending.waiting, "and"))
+	m.Words = fmt.Sprintf("%s never got the lock again%s. Each release of %s left the key, and its next acquire came within the lease",
+		plural.List(c.ending.waiting, "and"), c.afterTry(n.LastTry, c.end()), t.Grants[0].Host)
 	isOrphan := func(old Mistake) bool { return old.Name == m.Name && old.From >= m.From }
 	n.Mistakes, n.Doubts = slices.DeleteFunc(n.Mistakes, isOrphan), slices.DeleteFunc(n.Doubts, isOrphan)
 	addByName(&n.Mistakes, c.asListed(m))

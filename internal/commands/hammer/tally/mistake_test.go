@@ -110,7 +110,7 @@ func TestAKeptKeyIsAListedBugOnlyAfterATimeout(t *testing.T) {
 		row := &Row{Lock: "mine"}
 		row.Add(counts)
 		d, m := (&Result{Rows: []*Row{row}}).Describe(), counts.Mistakes
-		if d.ExitCode != c.code || len(m) != 1 || m[0].Known != c.known || !strings.Contains(m[0].Words, "So w2 got the lock no more") {
+		if d.ExitCode != c.code || len(m) != 1 || m[0].Known != c.known || !strings.Contains(m[0].Words, "w2 never got the lock again") {
 			t.Errorf("%s: exit code %d, want %d: %+v, %+v", c.earlierAcquire, d.ExitCode, c.code, m, d.Checks)
 		}
 	}
