@@ -248,10 +248,12 @@ func TestTheYearOfManyKeysByBruteForce(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
 	s := bruteSetting{ttl: 4, work: 0.5, rest: 1, downAfter: 5, workers: 15, keys: 100, isSilent: true}
 	for i, assume := range [][]string{{"crashes=2/year", "jumps=2/year", "hangs=2/year,8s"}, {"splits=2/year,20s", "hangs=2/year,10s"}} {
-		if s.check(t, s.locks()[i], 30, only(assume...)...) <= 0 {
+		if s.check(t, s.locks()[i], 300, only(assume...)...) <= 0 {
 			t.Error("no interval of two holders is above zero")
 		}
 	}
+	s = bruteSetting{ttl: 8, work: 0.3, rest: 1.7, downAfter: 10, workers: 20, keys: 100, isSilent: true}
+	s.check(t, s.locks()[1], 150, only("splits=2/year,45s", "upgrades=4/year")...)
 }
 
 func TestTheYearByBruteForce(t *testing.T) {

@@ -128,9 +128,23 @@ func (l *Lab) meetings(load float64) float64 {
 	return float64(l.Keys) * load * load * (1 - 1/float64(l.Scenario.Hosts))
 }
 
+// model has a few workers on busy keys. scale leads from their meetings to those of the user, and slower is that of with.
+type model struct {
+	lab           *Lab
+	scale, slower float64
+}
+
+// modelOn gives a few workers some keys, each with a load.
+func (l *Lab) modelOn(keys int, load float64) *model {
+	workers := min(l.Scenario.Hosts, fewWorkers)
+	lab, slower := l.with(workers, keys, time.Duration(max(0, float64(workers)/load/float64(keys)-1)*float64(l.meanWork())))
+	return &model{lab, l.meetings(min(1, l.load())) / lab.meetings(min(1, load)), slower}
+}
+
 // search looks for two holders among the faults of one role: at exposed moments, or in the holds after the strike.
 type search struct {
 	*role
+	*model
 	isLater bool
 	tries   []*attempt
 }
@@ -148,7 +162,8 @@ func (s *search) count() (tries, holds int) {
 }
 
 // draw spreads some tries evenly over the exposed time. An offset from 0 to 1 tells them from earlier ones.
-func (s *search) draw(l *Lab, c *calm, n int, offset float64) (added []func() error) {
+func (s *search) draw(c *calm, n int, offset float64) (added []func() error) {
+	l := s.lab
 	for i := 0; i < n && (s.isLater || c.inRisk > 0); i++ {
 		number := len(s.tries)
 		a := &attempt{try: try{s.Kind(), s.Length, s.first + number%s.machines, scenario.HostName(number % l.Scenario.Hosts), moment{}}}
@@ -199,24 +214,27 @@ func (l *Lab) mayDisplace(x *role) bool {
 // countHolders gives each cost its chance of two holders. The tries of the roles show where later holds may break.
 func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
 	const leastLoad = 0.3 // of the key, so that rivals are common
-	workers := min(l.Scenario.Hosts, fewWorkers)
 	load := max(leastLoad, l.load())
-	busy, slower := l.with(workers, 1, time.Duration(max(0, float64(workers)/load-1)*float64(l.meanWork())))
-	c, err := busy.watchCalm(each)
+	busy := l.modelOn(1, load)
+	c, err := busy.lab.watchCalm(each)
 	if err != nil {
 		return err
 	}
-	scale := l.meetings(min(1, l.load())) / busy.meetings(c.held.Seconds()/c.total.Seconds())
+	busy.scale = l.meetings(min(1, l.load())) / busy.lab.meetings(c.held.Seconds()/c.total.Seconds())
+	later := busy // a worker that rests for longer than the user's would miss the timeouts of a failover
+	if holders := l.load() * float64(l.Keys*busy.lab.Scenario.Hosts) / float64(l.Scenario.Hosts); holders >= 2*load {
+		later = l.modelOn(int(holders/load), holders/math.Floor(holders/load))
+	}
 	var searches []*search
 	var tries []func() error
 	for _, x := range all {
-		if s := (&search{role: x}); l.mayDisplace(x) {
-			inAYear := x.Rate * float64(l.times(x.Assumption)) * x.share * scale * c.exposure().High
-			searches, tries = append(searches, s), append(tries, s.draw(busy, c, min(2+int(30*inAYear), 12), 0.5)...)
+		if s := (&search{role: x, model: busy}); l.mayDisplace(x) {
+			inAYear := x.Rate * float64(l.times(x.Assumption)) * x.share * busy.scale * c.exposure().High
+			searches, tries = append(searches, s), append(tries, s.draw(c, min(2+int(30*inAYear), 12), 0.5)...)
 		}
 		if slices.ContainsFunc(x.sampleFor(x.Length).tries, func(o *outcome) bool { return o.mayBreak }) {
-			s := &search{role: x, isLater: true}
-			searches, tries = append(searches, s), append(tries, s.draw(busy, c, 2, 0)...)
+			s := &search{role: x, model: later, isLater: true}
+			searches, tries = append(searches, s), append(tries, s.draw(c, 2, 0)...)
 		}
 	}
 	for _, offset := range []float64{0.2, 0.7, 0} {
@@ -228,7 +246,7 @@ func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
 			const enoughHolds, enoughTries = 12, 16
 			_, holds := s.count()
 			if isRough := holds > 0 || s.isLater && s.first == 0 && l.failover() > 0 && (s.Kind() == Upgrade || s.Kind() == Split); isRough && holds < enoughHolds && len(s.tries) < enoughTries && offset > 0 {
-				tries = append(tries, s.draw(busy, c, 2*len(s.tries), offset)...)
+				tries = append(tries, s.draw(c, 2*len(s.tries), offset)...)
 			}
 		}
 	}
@@ -236,7 +254,7 @@ func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
 		var chances []Estimate
 		for _, s := range searches {
 			if s.Fault == col.Costs[i].Fault {
-				chances = append(chances, l.chanceIn(s, c, scale, slower).times(s.share))
+				chances = append(chances, l.chanceIn(s, c).times(s.share))
 			}
 		}
 		col.Costs[i].TwoHolders = new(sum(chances))
@@ -245,7 +263,8 @@ func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
 }
 
 // chanceIn scales the holds that broke on the busy key, and returns the chance of at least one.
-func (l *Lab) chanceIn(s *search, c *calm, scale, slower float64) Estimate {
+func (l *Lab) chanceIn(s *search, c *calm) Estimate {
+	scale := s.scale
 	broken, holds := s.count()
 	n := max(1, len(s.tries))
 	rate, keys := stats.NewRate(broken, n), float64(l.Keys)
@@ -259,7 +278,7 @@ func (l *Lab) chanceIn(s *search, c *calm, scale, slower float64) Estimate {
 	if broken == 0 && l.failover() == 0 { // a late reply must leave less of the lease than a job takes
 		rate.High = min(rate.High, 2*l.work().Seconds()/l.ttl().Seconds())
 	}
-	scale *= 1 + slower*float64(holds-broken)/float64(max(1, broken)) // shorter holds fit more often into the same time
+	scale *= 1 + s.slower*float64(holds-broken)/float64(max(1, broken)) // shorter holds fit more often into the same time
 	chance := func(share float64) float64 { return -math.Expm1(-scale * share) }
 	return Estimate{chance(float64(broken) / float64(n)), chance(rate.Low), chance(rate.High)}
 }
