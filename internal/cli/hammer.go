@@ -121,7 +121,7 @@ func (f *hammerFlags) command() *cobra.Command {
 	}
 	flags, o := cmd.Flags(), &f.options
 	flags.StringSliceVar(&o.Locks, "locks", o.Locks, "the locks to test; chaos list shows their names, and chaos versus --help explains their settings")
-	flags.StringVar(&f.lock, "lock", "", "also test your own lock; give its command, such as \"python3 my_lock.py\"")
+	flags.StringVar(&f.lock, "lock", "", "also test a library as NAME@VERSION, or the command of your own lock, such as \"python3 my_lock.py\"; with --keys, --assume or --budget, test only that")
 	flags.StringVar(&f.nodes, "nodes", "", severalNodesHelp)
 	flags.DurationVar(&o.For, "for", 0, "how long the workers keep taking the lock (default: long enough for two faults of each kind, and at least 30s; with random faults 5m, or 1h in the simulation)")
 	flags.IntVar(&o.Workers, "workers", o.Workers, "how many workers compete for the lock")
@@ -162,12 +162,18 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Call
 		return nil, fmt.Errorf("--format %q%s", f.output, nearest.Instead(f.output, versusFormats))
 	}
 	o := f.options
-	if f.nodes == string(scenario.LayoutManaged) && !f.flags.Changed("locks") { // the default locks have no such failover
+	isOwn := f.lock != "" && !f.flags.Changed("locks")
+	asksForYear := slices.ContainsFunc([]string{"keys", "assume", "budget"}, f.flags.Changed)
+	if isOwn && (asksForYear || f.nodes == string(scenario.LayoutManaged)) { // the default locks have other clients, and no such failover
 		o.Locks = nil
 	}
+	defaults := len(o.Locks)
 	var err error
 	if o.Locks, err = f.columnsOf(o.Locks); err != nil {
 		return nil, err
+	}
+	if isOwn && !strings.Contains(f.nodes, ",") {
+		o.Beside = defaults
 	}
 	for name, value := range map[string]int64{"for": int64(o.For), "ttl": int64(o.TTL), "down-after": int64(o.DownAfter)} { // for the plan, 0 means the default
 		if value == 0 && f.flags.Changed(name) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -202,6 +203,29 @@ func TestASuiteListsHammers(t *testing.T) {
 	} {
 		file := suiteFile(t, "hammers:\n  - name: wrong\n    "+key+"\n")
 		contains(t, key, reads(t, 64, lintCommand(), file), file+":"+says)
+	}
+}
+
+func TestTheYearOfAnOwnLockNamesNoOther(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	for flags, want := range map[string]string{
+		"--workers 3":                                    "4 in the table, 1 in the year",
+		"--faults none --for 2s --budget 99%":            "1 in the table, 1 in the year",
+		"--faults none --for 2s --keys 9 --locks single": "2 in the table, 2 in the year",
+	} {
+		c := command(t, append(strings.Fields("hammer --on sim --guard none --format json --lock redsync-single "+flags), "--results", t.TempDir())...)
+		c.expect(t, results.ExitExpected)
+		var saved struct {
+			Rows []struct{}
+			Year struct{ Locks []struct{} }
+		}
+		if err := json.Unmarshal([]byte(c.out.String()), &saved); err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprintf("%d in the table, %d in the year", len(saved.Rows), len(saved.Year.Locks)); got != want {
+			t.Errorf("%s: %s, expected %s", flags, got, want)
+		}
 	}
 }
 

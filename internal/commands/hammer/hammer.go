@@ -91,7 +91,8 @@ func Plan(o Options) (*Call, error) {
 		c.named = o.Faults
 	}
 	namesMinority := slices.Contains(c.named, plan.MinorityRestart.Name) || slices.Contains(c.named, plan.MinorityClock.Name)
-	for _, l := range c.locks {
+	for i, l := range c.locks {
+		l.isBeside = i < o.Beside
 		l.skipsMinority = l.System.Replicas > 0 && !namesMinority
 		l.hasOwnTimeouts = o.TTL != 0 || o.DownAfter != 0 || l.Theirs != nil || strings.Contains(l.Text, "down_after=")
 	}

@@ -32,6 +32,7 @@ type lock struct {
 	skipsMinority bool
 	// hasOwnTimeouts is set if the user has chosen them. Only then does a cell say how long an outage lasts.
 	hasOwnTimeouts bool
+	isBeside       bool // see Options.Beside
 }
 
 func parseLocks(texts []string, servers column.Settings) (all []*lock, err error) {

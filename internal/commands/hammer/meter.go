@@ -115,6 +115,7 @@ func (m *meter) followYear(lock string, share float64) {
 func (m *meter) followWait(step string, length, after time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.share = 0 // an earlier step may have taken itself for the last
 	m.step, m.estimate = step, estimate{planned: length, after: after, isWaiting: true, began: time.Now()}
 }
 

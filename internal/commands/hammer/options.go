@@ -43,6 +43,8 @@ type Options struct {
 	Keys    int // 0 for one
 	Budget  string
 	HasRest bool
+	// Beside is the number of the first locks that only stand beside the user's own. They get no year.
+	Beside int
 	// InSuite is set for a part of a suite. It gets a year on real servers only with Assume or Budget.
 	InSuite bool
 	// Bubble runs a function in virtual time. Without it, a call has no year.

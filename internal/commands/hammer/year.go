@@ -116,7 +116,9 @@ func (c *Call) measureYear(ctx context.Context, batch runner.Batch, meter *meter
 	}
 	var plain, cured []*yearLock
 	for _, l := range c.locks {
-		plain = append(plain, c.yearLockOf(l, l.Text))
+		if !l.isBeside {
+			plain = append(plain, c.yearLockOf(l, l.Text))
+		}
 	}
 	c.measureAll(ctx, batch, meter, plain)
 	for _, x := range plain {
@@ -200,7 +202,7 @@ func (c *Call) expectedYear() (length time.Duration) {
 		return 0
 	}
 	for _, l := range c.locks {
-		if !l.External() && l.System.Service == cluster.KindRedis {
+		if !l.isBeside && !l.External() && l.System.Service == cluster.KindRedis {
 			length += time.Duration(l.Machines) * 500 * time.Millisecond
 		}
 	}
