@@ -31,7 +31,7 @@ func againstSilence(l *lock) string {
 	}
 	words := "A client goes on only if each command has a timeout, after which it uses another server."
 	if cures := l.Cures(l.Trouble()); len(cures) > 0 {
-		words += fmt.Sprintf(" In %s, that is %s", l.Client, cures[len(cures)-1].Code)
+		words += fmt.Sprintf(" In %s, that is %s.", l.Client, cures[len(cures)-1].Code)
 	}
 	return words
 }

@@ -69,11 +69,9 @@ var cures = []Cure{
 		Client: "redis-py", against: Silent, Settings: []string{"socket_timeout=5s"},
 		Code: "Redis(…, socket_timeout=5)", Price: blocking, withPool: redisPyPool,
 	},
-	{ // failoverDetector also ends the outage, but in version 5 a failover during a reconnect then closes the client for good
-		Client: "ioredis", against: LostMaster, Settings: []string{"socketTimeout=5s"},
-		Code: "new Redis({…, socketTimeout: 5000})", Price: resends + blocking, Since: "5.4.0",
-	},
-	{ // a Sentinel that hangs still accepts connections, and ioredis then waits for its reply
+	// With the first setting alone, ioredis waits for the reply of a hung Sentinel. failoverDetector also ends the outage, but
+	// in version 5 a failover during a reconnect then closes the client for good.
+	{
 		Client: "ioredis", against: LostMaster, Settings: []string{"socketTimeout=5s", "sentinelCommandTimeout=1s"},
 		Code: "new Redis({…, socketTimeout: 5000, sentinelCommandTimeout: 1000})", Price: resends + blocking, Since: "5.4.0",
 	},
