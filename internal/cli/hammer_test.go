@@ -220,7 +220,7 @@ func TestTheYearOfAnOwnLockNamesNoOther(t *testing.T) {
 			Rows []struct{}
 			Year struct{ Locks []struct{} }
 		}
-		if err := json.Unmarshal([]byte(c.out.String()), &saved); err != nil {
+		if err := json.Unmarshal(c.out.Bytes(), &saved); err != nil {
 			t.Fatal(err)
 		}
 		if got := fmt.Sprintf("%d in the table, %d in the year", len(saved.Rows), len(saved.Year.Locks)); got != want {
