@@ -111,6 +111,14 @@ func (p *process) Close(context.Context) error {
 	return nil
 }
 
+// Retire closes the clients of a worker that has left, so that its breakers probe no more. A client of Sentinels stays,
+// because its Close may wait for a mutex, which stops the clock.
+func (p *process) Retire() {
+	if p.c.group == nil {
+		p.server.Disconnect()
+	}
+}
+
 // end closes the connections of the process, and wakes its goroutines. The cluster's mutex is held.
 func (p *process) end() {
 	p.ended = true

@@ -35,6 +35,9 @@ func (s *session) follow(ctx context.Context, began time.Time, ask func(Turn) Ne
 		next := ask(Turn{Now: time.Since(began), HasWorked: done > doneBefore, Waited: s.waited})
 		doneBefore, s.waited = done, 0
 		s.keyNumber.Store(int64(next.Key))
+		if h, isSimulated := s.host.(interface{ Retire() }); isSimulated && next.Leaves {
+			time.AfterFunc(s.ttl, h.Retire) // its last releases may still be under way
+		}
 		return !next.Leaves && concurrent.Sleep(ctx, next.Wait) == nil
 	}
 }
