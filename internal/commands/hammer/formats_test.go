@@ -206,3 +206,13 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 		t.Error("the page needs more than the saved result")
 	}
 }
+
+func TestThreeLocksShareOneTableAtALongLease(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	o := options(0, "", "single", "sentinel", "redlock")
+	o.TTL, o.DownAfter, o.Workers = 8*time.Second, 10*time.Second, 3
+	c, _ := simulated(t, o, nil)
+	if text := written(t, c, "terminal", "DIR"); strings.Count(text, "a machine dies") != 1 {
+		t.Errorf("the table is split:\n%s", text)
+	}
+}

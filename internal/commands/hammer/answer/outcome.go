@@ -120,7 +120,7 @@ func footnotesOf(blocks ...[]line) (all footnotes) {
 
 // marks returns the signs of some conditions. If a table has more conditions than signs, they are numbers.
 func (all footnotes) marks(conditions ...string) (text string) {
-	signs := []string{"*", "†", "‡", "§"}
+	signs := []string{"*", "†", "‡", "§", "¶"}
 	for _, c := range conditions {
 		if i := slices.Index(all, c); len(all) <= len(signs) {
 			text += signs[i]
