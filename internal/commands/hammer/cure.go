@@ -13,6 +13,9 @@ func (c *Call) curesOf(x *yearLock) (all []*yearLock) {
 		return nil
 	}
 	against := x.lab.Lock.Trouble()
+	for _, cure := range column.CuresOf(guessedClient(x.of), against) {
+		x.Untried = &year.Cure{Client: cure.Client, Code: cure.Code + ", if your client is " + cure.Client, Price: cure.Price}
+	}
 	for _, cure := range x.lab.Lock.Cures(against) {
 		words := &year.Cure{Client: cure.Client, Code: cure.Code, Price: cure.Price, Caveats: cure.Caveats()}
 		if cure.Lock == "" {

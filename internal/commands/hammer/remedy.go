@@ -62,20 +62,25 @@ func (c *Call) tryRemedies(ctx context.Context, batch runner.Batch) error {
 // usualClients has the most common Redis client of a language, by the start of the name of its interpreter.
 var usualClients = map[string]string{"python": "redis-py", "node": "ioredis", "java": "Lettuce"}
 
-// untriedRemedy is for a lock that we cannot run with the setting. seen may be nil. It returns nil if we know no setting.
-func untriedRemedy(l *lock, k *plan.Kind, seen *tally.Journal) *tally.Remedy {
-	name, isGuess := cmp.Or(l.Client, cmp.Or(seen, &tally.Journal{}).Client), false
+// guessedClient returns the client of a user's adapter, or "".
+func guessedClient(l *lock) string {
 	for interpreter, client := range usualClients {
-		if name == "" && l.External() && strings.HasPrefix(filepath.Base(l.Command[0]), interpreter) {
-			name, isGuess = client, true
+		if l.Client == "" && l.External() && strings.HasPrefix(filepath.Base(l.Command[0]), interpreter) {
+			return client
 		}
 	}
-	cures := column.CuresOf(name, k.Name)
+	return ""
+}
+
+// untriedRemedy is for a lock that we cannot run with the setting. seen may be nil. It returns nil if we know no setting.
+func untriedRemedy(l *lock, k *plan.Kind, seen *tally.Journal) *tally.Remedy {
+	name := cmp.Or(l.Client, cmp.Or(seen, &tally.Journal{}).Client)
+	cures := column.CuresOf(cmp.Or(name, guessedClient(l)), k.Name)
 	if cures == nil {
 		return nil
 	}
 	remedy := remedyOf(cures[0])
-	remedy.NotRun, remedy.Guessed = true, isGuess
+	remedy.NotRun, remedy.Guessed = true, name == ""
 	return remedy
 }
 

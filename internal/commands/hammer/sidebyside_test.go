@@ -64,7 +64,7 @@ func TestANightWithFewerTriesFailsForAFaultThatNewlyBreaksALock(t *testing.T) {
 			o := options(0, "pause,restart,crash", lock)
 			o.InSuite = inSuite
 			c := sideBySideIn(t, o)
-			expect(t, c, results.ExitExpected, "The guards met only a pause.")
+			expect(t, c, results.ExitExpected, "We tried the guards only against a pause.")
 			d := c.Describe()
 			for i, rate := range d.Rates {
 				d.Rates[i].Name = rate.Incident // as if one lock had changed

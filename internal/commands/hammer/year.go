@@ -155,7 +155,7 @@ func (c *Call) yearLockOf(l *lock, text string) *yearLock {
 		x.IsSuspect = x.IsSuspect || c.year.Keys == 1 && !t.StuckFence
 	}
 	for _, k := range c.result.Kinds() {
-		x.Broken += min(1, counted.Incidents(k.Name))
+		x.Broken += min(1, counted.Incidents(k.Name)+counted.Cell(k).LostUnheard().N())
 	}
 	var err error
 	switch x.lab, err = c.labOf(text); {

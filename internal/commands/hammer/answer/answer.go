@@ -4,11 +4,14 @@ package answer
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/versions"
 	"lockchaos/internal/text/duration"
@@ -176,7 +179,17 @@ func (t table) settings() []string {
 		}
 		all = append(all, words)
 	}
-	return append(all, versions.Of(t.r.Machine, t.r.Started))
+	return append(all, versions.Of(t.withoutOtherClients(t.r.Machine), t.r.Started))
+}
+
+// withoutOtherClients omits the versions of our Go clients that no lock has used.
+func (t table) withoutOtherClients(m results.Machine) results.Machine {
+	usesGo := slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Client == "go-redis" || strings.HasSuffix(l.Client, "redsync") })
+	m.Modules = maps.Clone(m.Modules)
+	maps.DeleteFunc(m.Modules, func(path, _ string) bool {
+		return !usesGo && strings.Contains(path, "/red") || m.Services[cluster.KindPostgres] == "" && strings.Contains(path, "/pgx")
+	})
+	return m
 }
 
 func (t table) method() []string {

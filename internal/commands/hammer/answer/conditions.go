@@ -98,7 +98,7 @@ func shortTimers(l *tally.Lock) string {
 	if !l.HasShortTimers {
 		return ""
 	}
-	return "With %s, failover-timeout is 2 s (stock: 3 min), and TILT and polls are short. Stock outages can last minutes: add :stock to the lock."
+	return "In the table, %s has a failover-timeout of 2 s (stock: 3 min), and short TILT and polls. Stock outages can last minutes: add :stock to the lock."
 }
 
 func (t table) slowerWorkers() []string {

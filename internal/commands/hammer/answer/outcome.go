@@ -39,6 +39,9 @@ func (t table) faultCell(l *tally.Lock, k *plan.Kind) cell {
 		c.Text = "recovers"
 	}
 	c.kind, c.Notes = m, t.conditionsOf(l, m, tries)
+	if lost := l.Cell(m).LostUnheard(); len(lost) > 0 && (worst == tally.Back || worst == tally.Held) {
+		c.Text, c.Tone, c.Notes = "lock lost", bad, []string{lost[0].Condition}
+	}
 	return c
 }
 

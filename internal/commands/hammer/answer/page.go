@@ -192,8 +192,12 @@ func (t table) yearChart() []document.Block {
 			continue
 		}
 		tone, minutes, verdict := t.yearVerdict(col)
-		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track"><i style="width:%.1f%%"></i></span><span><b>%s</b> <small>%s</small></span></div>`,
-			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), percent(col.Without.Mean), minutes, verdict)
+		bar := fmt.Sprintf(`<i style="width:%.1f%%"></i>`, percent(cmp.Or(col.Without.Low, col.Without.Mean)))
+		if col.Without.Low > 0 {
+			bar += fmt.Sprintf(`<i class="range" style="width:%.1f%%"></i>`, percent(col.Without.Mean)-percent(col.Without.Low))
+		}
+		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track">%s</span><span><b>%s</b> <small>%s</small></span></div>`,
+			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), bar, minutes, verdict)
 	}
 	caption := "The fewest machines within the budget win. " + yearSettings(y) + " We assume how often machines fail"
 	if a := y.AssumptionOf(year.Death.Name); a.Rate > 0 {
@@ -202,6 +206,9 @@ func (t table) yearChart() []document.Block {
 	caption += "."
 	if other := downAfters(t.r, y.DownAfter); other != nil && y.DownAfter > 0 {
 		caption += " The year has the down-after of a stock Sentinel, and the table a shorter one, " + plural.List(other, "or") + ". --down-after sets both."
+	}
+	if slices.ContainsFunc(y.Columns, func(col year.Column) bool { return col.Without.Low > 0 }) {
+		caption += " A range means that a worker was still away when we ended the fault."
 	}
 	if withSettings != nil {
 		caption += " Minutes with the client settings below: " + plural.List(withSettings, "and") + "."

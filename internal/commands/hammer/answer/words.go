@@ -187,11 +187,12 @@ func notes(r *tally.Result) (all []string) {
 	if r.SkippedLocks != nil {
 		all = append(all, "These servers cannot run "+plural.List(r.SkippedLocks, "and")+": name a lock with --locks to learn why.")
 	}
-	for _, l := range r.Locks() {
-		if l.Key != "" {
-			all = append(all, lockkey.Note(l.Name, l.Key))
+	all = append(all, tableOf(r).byValue(func(l *tally.Lock) string {
+		if l.Key == "" {
+			return ""
 		}
-	}
+		return lockkey.Note("%s", strings.ReplaceAll(l.Key, "%", "%%"))
+	})...)
 	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
 		all = append(all, "chaos kept the workers below --rate, which is "+plural.Either(r.Staging.Rate, "try", "tries")+" a second.")
 	} else if r.Settings.SideBySide > 0 {
@@ -221,7 +222,7 @@ func notes(r *tally.Result) (all []string) {
 func sideBySide(r *tally.Result) string {
 	words := "The lease is long, so each try had servers of its own."
 	if len(r.Rows) > len(r.Locks()) && len(r.Settings.Faults) > 1 && slices.Contains(r.Settings.Faults, plan.Pause.Name) {
-		words += " The guards met only a pause."
+		words += " We tried the guards only against a pause."
 	}
 	return words + " For more tries, pass --for."
 }

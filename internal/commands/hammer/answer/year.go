@@ -299,6 +299,9 @@ func yearSettings(y *year.Year) string {
 	if clients != nil {
 		where += " with " + plural.List(clients, "and")
 	}
+	if simulated == 0 && y.Workers > 0 {
+		where, terms = where+", and scaled to "+terms[0]+" and "+terms[1], terms[2:]
+	}
 	return where + ": " + strings.Join(terms, ", ") + "."
 }
 

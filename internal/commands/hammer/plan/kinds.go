@@ -80,7 +80,7 @@ var (
 	}, ClockJump)
 	Crash = withoutAddress(Kind{
 		Name: "crash", Row: "a machine dies", Noun: "dead server", Did: "died", Default: true, Repaired: true, Replaces: true, Silences: true,
-		About: "The machine of a server with the lock dies, with its Sentinel, and answers nothing. It stays down until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
+		About: "The machine of a server with the lock dies, with any Sentinel on it, and answers nothing. It stays down until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
 		size:  beyondHold, lasts: untilRepair, specs: crash,
 	})
 	LaggingCrash = &Kind{
@@ -92,7 +92,7 @@ var (
 	}
 	ServerPause = withoutAddress(Kind{
 		Name: "server-pause", Row: "a server hangs", Noun: "hung server", Did: "hung", Default: true, Repaired: true, Replaces: true, Silences: true,
-		About: "A server with the lock stops, with its Sentinel, and its connections stay open. It hangs until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
+		About: "A server with the lock stops, with any Sentinel of its machine, and its connections stay open. It hangs until the workers are back, or for longer than a lease, a failover and the timeouts of the clients.",
 		size:  beyondHold, lasts: untilRepair, specs: serverPause,
 	})
 	WakingMaster = &Kind{

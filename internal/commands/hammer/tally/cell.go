@@ -95,6 +95,11 @@ func (c Cell) WithWork(any ...Outcome) Cell {
 	return c.Where(func(t Try) bool { return slices.Contains(any, t.Work) })
 }
 
+// LostUnheard returns the tries in which the servers lost the lock, and no second worker learnt of that.
+func (c Cell) LostUnheard() Cell {
+	return c.Where(func(t Try) bool { return t.Outcome != Broke && t.Condition != "" })
+}
+
 // Sum returns the count of the tries, and the highest of each of their numbers.
 func (c Cell) Sum() (sum Tries) {
 	for _, t := range c {

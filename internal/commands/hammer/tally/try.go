@@ -68,7 +68,8 @@ type Try struct {
 	// StuckFence is set if the work was stuck only because the fence refused each holder.
 	StuckFence bool   `json:"stuck_fence,omitempty"`
 	Reason     Reason `json:"reason,omitempty"`
-	// Condition is a sentence that says what a try needed besides its fault to break the lock, or "".
+	// Condition is a sentence that says what a try needed besides its fault to break the lock, or "". If the try did not
+	// break, it says why the servers lost the lock without a second holder.
 	Condition string `json:"condition,omitempty"`
 }
 
@@ -97,7 +98,9 @@ func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
 			t.Condition = "Only if the machine comes back while a client still waits for it."
 		}
 	case t.Outcome == Held || t.Outcome == Back: // these say that the lock kept its rivals out
-		t.Reason = c.doubtAbout(f, t.Work, late)
+		if t.Reason = c.doubtAbout(f, t.Work, late); t.Reason == "" && c.wasLostUnheard(f) {
+			t.Condition = "A server gave the lock to a second worker, whose client missed the reply. Only that key kept the others out."
+		}
 	}
 	if t.Reason != "" {
 		t.Outcome = Untested
@@ -184,6 +187,16 @@ func (c *analyser) wasLostAfterHold(g *facts.Grant) bool {
 	}
 	isInLease := c.lock.Grants[next].Got() < g.Call().T+c.ttl()-c.r.Tolerance.Resumed
 	return isInLease && !slices.ContainsFunc(g.Tenures, (*facts.Tenure).RemovedByHost)
+}
+
+// wasLostUnheard reports whether a rival had the key at the end of a hold, without knowing it. With a quorum, that is one vote.
+func (c *analyser) wasLostUnheard(f *fault) bool {
+	g := f.holder(c.lock.Grants)
+	end := min(c.holds[g.Index].EndT, g.Call().T+c.ttl()-c.r.Tolerance.Resumed)
+	return c.r.Quorum() <= 1 && !c.r.ByClaims() && !f.kind.OfHolder && slices.ContainsFunc(c.r.Tenures, func(t *facts.Tenure) bool {
+		isRivals := t.Set.Host != "" && t.Set.Host != g.Host && len(t.Grants) == 0
+		return isRivals && g.Got() < t.Set.T && t.Set.T < end && (t.End == nil || t.End.T > end)
+	})
 }
 
 // worksWithoutServer reports whether workers took turns while the only server of the lock was dead or hung.

@@ -1,0 +1,60 @@
+package tally
+
+import (
+	"testing"
+
+	"lockchaos/checker"
+	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/testkit/notation"
+)
+
+func TestALockThatARivalGotUnheardIsLost(t *testing.T) {
+	const restart = `== restart
+ttl=1000
+10.5 record n1 set w1 until=1010 owner=a by=w1
+10-11 w1 acquire ok owner=a
+20 fault f1 crash-node start n1
+21 fault f1 crash-node proved n1
+40 fault f1 crash-node heal n1
+41 fault f1 crash-node healed n1
+22 record n1 blind
+42 record n1 found
+50-150 w2 acquire unknown
+200-201 w2 acquire refused
+12-13 w1 read ok v=0
+790-791 w1 write ok v=1
+800-801 w1 release lost
+2000.5 record n1 set w2 until=3000 owner=z by=w2
+2000-2001 w2 acquire ok owner=z
+2003-2004 w2 release ok
+2003.5 record n1 delete owner=z by=w2
+`
+	const set = "160 record n1 set w2 until=1160 owner=b by=w2\n"
+	for _, c := range []struct {
+		name, more string
+		lost       int
+	}{
+		{"no server gave it", "", 0},
+		{"its late command took it", set + "1160 record n1 expire owner=b", 1},
+		{"it gave the key back", set + "170 record n1 delete owner=b by=w2", 0},
+		{"it came after the hold", "900 record n1 set w2 until=1900 owner=b by=w2\n1900 record n1 expire owner=b", 0},
+	} {
+		h := notation.Parse(t, restart+c.more)[0].H
+		for _, e := range h.Events {
+			if e.Fault != nil {
+				e.Fault.Row, e.Fault.Try = plan.Restart.Name, 1
+			}
+		}
+		v, err := checker.Judge(h)
+		if err != nil {
+			t.Fatal(err)
+		}
+		counts, err := Count(Run{History: h, Verdict: v})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if tries := Cell(counts.Tries); tries.With(Untested).N() > 0 || tries.LostUnheard().N() != c.lost {
+			t.Errorf("%s: %+v", c.name, tries)
+		}
+	}
+}
