@@ -45,9 +45,8 @@ func countsOfHammer(t *testing.T, dir string) map[string]any {
 	for _, row := range all["rows"].([]any) {
 		row := row.(map[string]any)
 		plot := row["plot"].(map[string]any)
-		points, quantiles := plot["points"].([]any), plot["waits"].(map[string]any)["quantiles"].([]any)
-		hasWaits := slices.ContainsFunc(quantiles, func(q any) bool { return q.([]any)[1] != 0.0 })
-		row["plot"] = []any{plot["length"], points[len(points)-1].([]any)[:2], hasWaits}
+		points := plot["points"].([]any)
+		row["plot"] = []any{plot["length"], points[len(points)-1]}
 		delete(row, "examples")
 	}
 	return all

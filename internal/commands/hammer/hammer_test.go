@@ -487,8 +487,8 @@ func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
 	if last := p.Points[len(p.Points)-1]; len(p.Points) > 500 || last.Added() != row.Added || last.Value() != row.Value {
 		t.Errorf("the plot has %d points, and ends at %v. The row has %d and %d", len(p.Points), last, row.Added, row.Value)
 	}
-	if len(p.Wrong) != row.WrongWrites || row.WrongWrites < 40 || len(p.Waits.Quantiles) < 60 {
-		t.Errorf("the plot marks %d of %d wrong writes, and has %d latencies", len(p.Wrong), row.WrongWrites, len(p.Waits.Quantiles))
+	if len(p.Wrong) != row.WrongWrites || row.WrongWrites < 40 {
+		t.Errorf("the plot marks %d of %d wrong writes", len(p.Wrong), row.WrongWrites)
 	}
 	if !p.Crowded || p.Bands != nil || len(row.FirstPlot.Bands) < 9 {
 		t.Errorf("the plot has %d bands, and that of the first round %d", len(p.Bands), len(row.FirstPlot.Bands))

@@ -80,7 +80,7 @@ func TestEachFaultMeetsAFenceThatWorks(t *testing.T) {
 		}
 	}
 	row := c.result.Rows[0]
-	if stuck := row.StuckFences().N(); stuck != restarts || restarts < 3 || len(row.Plot.Downtimes) != stuck || len(row.Plot.Refused) == 0 {
+	if stuck := row.StuckFences().N(); stuck != restarts || restarts < 3 || len(row.Plot.Downtimes) != stuck || row.Refused == 0 {
 		t.Errorf("%d of %d restarts left the fence stuck, and the plot has %v", stuck, restarts, row.Plot.Downtimes)
 	}
 	if text := said(t, c); strings.Contains(text, "Guard the data with") || !strings.Contains(written(t, c, "html", ""), ">stuck</text>") {

@@ -3,8 +3,6 @@ package tally
 import (
 	"slices"
 	"time"
-
-	"lockchaos/internal/history"
 )
 
 // Plot is the course of one run, or of several in a row.
@@ -14,18 +12,15 @@ type Plot struct {
 	Points []Point       `json:"points"`
 	// Wrong has the time in milliseconds and the value of each wrong write. A long call keeps one for each step.
 	Wrong [][2]int64 `json:"wrong,omitempty"`
-	// Refused is the same for the reads and writes that the guard refused. It has one for each step.
-	Refused [][2]int64 `json:"refused,omitempty"`
 	// Downtimes is empty if the plot is Crowded.
 	Downtimes []Downtime `json:"standstills,omitempty"`
-	Waits     Waits      `json:"waits,omitzero"`
 	// Bands is empty if the plot is Crowded: it has too many faults to show them.
 	Bands   []Band `json:"bands,omitempty"`
 	Crowded bool   `json:"crowded,omitempty"`
+	releasedPlot
 }
 
-// Point has the accepted writes and the value at the end of one step. Its third number is the longest time that a
-// worker needed to get the lock in this step, in milliseconds.
+// Point has the accepted writes and the value at the end of one step. Only earlier releases set its third number.
 type Point [3]int64
 
 func (p Point) Added() int64 { return p[0] }
@@ -51,35 +46,22 @@ const (
 	maxBands  = 50
 )
 
-// stepFor returns the shortest step that covers a time with most points. Each longer step is twice a shorter one.
-func stepFor(length, first time.Duration, most int) time.Duration {
-	step := first
-	for int(length/step) >= most {
+// newPlot takes the shortest step that covers a time with maxPoints. Each longer step is twice a shorter one.
+func newPlot(length time.Duration) Plot {
+	step := firstStep
+	for length/step >= maxPoints {
 		step *= 2
 	}
-	return step
-}
-
-func newPlot(length time.Duration) Plot {
-	p := Plot{Length: length, Step: stepFor(length, firstStep, maxPoints), Waits: newWaits(length)}
-	p.Points = make([]Point, length/p.Step+1)
-	return p
+	return Plot{Length: length, Step: step, Points: make([]Point, length/step+1)}
 }
 
 func (c *analyser) plot() Plot {
 	p := newPlot(c.workEnd())
-	at := func(t time.Duration) *Point { return &p.Points[min(t, p.Length)/p.Step] }
 	for i, e := range c.lock.Resource.Accepted {
 		t, value := c.r.TimeOfEffect(e), c.r.Rules.Shown(e.Event.Value)
-		point := at(t)
-		point[0], point[1] = int64(i+1), value
+		p.Points[min(t, p.Length)/p.Step] = Point{int64(i + 1), value}
 		if c.lock.Resource.Harm(e) > 0 {
 			p.Wrong = append(p.Wrong, [2]int64{t.Milliseconds(), value})
-		}
-	}
-	for _, e := range c.r.Ledger {
-		if e.Event.Result == history.Refused {
-			p.Refused = append(p.Refused, [2]int64{c.r.TimeOfEffect(e).Milliseconds(), c.r.Rules.Shown(e.Event.Value)})
 		}
 	}
 	for i := 1; i < len(p.Points); i++ {
@@ -87,12 +69,6 @@ func (c *analyser) plot() Plot {
 			p.Points[i] = p.Points[i-1]
 		}
 	}
-	for o, asked := range c.firstTries() {
-		wait, point := o.Ret.T-asked, at(o.Ret.T)
-		point[2] = max(point[2], wait.Milliseconds())
-		p.Waits.add(o.Ret.T, wait)
-	}
-	p.Waits.summarise()
 	for _, f := range c.faults {
 		if f.tookEffect() && !c.isRandom { // random faults would cover the plot
 			p.Bands = append(p.Bands, c.band(f))
@@ -117,7 +93,6 @@ func (c *Counts) addPlot(run *Counts) {
 	p.Crowded = old.Crowded
 	filled := p.place(old, 0, Point{}, 0)
 	p.place(next, old.Length, Point{c.Added, c.Value}, filled)
-	p.Waits.summarise()
 	p.thinOut()
 	if c.Runs == 1 {
 		c.first = &old
@@ -135,15 +110,12 @@ func (p *Plot) place(part Plot, start time.Duration, base Point, filled int) int
 	for i, point := range part.Points {
 		last := min(time.Duration(i+1)*part.Step-1, part.Length)
 		for to := int((start + last) / p.Step); filled < to; filled++ {
-			p.Points[filled+1] = Point{p.Points[filled].Added(), p.Points[filled].Value()}
+			p.Points[filled+1] = p.Points[filled]
 		}
-		p.Points[filled] = Point{base.Added() + point.Added(), base.Value() + point.Value(), max(p.Points[filled][2], point[2])}
+		p.Points[filled] = Point{base.Added() + point.Added(), base.Value() + point.Value()}
 	}
 	for _, w := range part.Wrong {
 		p.Wrong = append(p.Wrong, [2]int64{start.Milliseconds() + w[0], base.Value() + w[1]})
-	}
-	for _, w := range part.Refused {
-		p.Refused = append(p.Refused, [2]int64{start.Milliseconds() + w[0], base.Value() + w[1]})
 	}
 	for _, s := range part.Downtimes {
 		p.Downtimes = append(p.Downtimes, Downtime{s.Outcome, start + s.From, start + s.To})
@@ -151,15 +123,13 @@ func (p *Plot) place(part Plot, start time.Duration, base Point, filled int) int
 	for _, b := range part.Bands {
 		p.Bands = append(p.Bands, Band{b.Kind, start + b.From, start + b.To})
 	}
-	p.Waits.place(part.Waits, start)
 	return filled
 }
 
-// thinOut limits the marks of wrong and refused writes.
+// thinOut limits the marks of wrong writes.
 func (p *Plot) thinOut() {
 	step := max(1, p.Step.Milliseconds())
 	isSameStep := func(a, b [2]int64) bool { return a[0]/step == b[0]/step }
-	p.Refused = slices.CompactFunc(p.Refused, isSameStep)
 	if len(p.Wrong) > maxPoints {
 		p.Wrong = slices.CompactFunc(p.Wrong, isSameStep)
 	}

@@ -2,6 +2,7 @@ package tally
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -48,6 +49,12 @@ func releasedFaults(parts []*facts.Fault) (all []*fault) {
 		parts = parts[n:]
 	}
 	return all
+}
+
+// releasedPlot keeps the waits and the refused writes that a plot had up to 622013f7. No page shows them.
+type releasedPlot struct {
+	Waits   json.RawMessage `json:"waits,omitempty"`
+	Refused json.RawMessage `json:"refused,omitempty"`
 }
 
 // fillIn computes the counts that the release 35e96a05 did not save.

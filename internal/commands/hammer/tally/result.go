@@ -59,9 +59,10 @@ type Result struct {
 	Rows       []*Row `json:"rows"`
 	// Year is nil unless the call had staged faults of servers, and has finished.
 	Year *year.Year `json:"year,omitempty"`
-	// Shard is set if the call had only a share of its rounds. Histograms then has the waits of each row.
-	Shard      *results.Shard `json:"shard,omitempty"`
-	Histograms [][]histogram  `json:"histograms,omitempty"`
+	// Shard is set if the call had only a share of its rounds.
+	Shard *results.Shard `json:"shard,omitempty"`
+	// Histograms has the waits of a shard up to 622013f7. No sum reads them.
+	Histograms json.RawMessage `json:"histograms,omitempty"`
 	// Merged is set for a sum of shards.
 	Merged *results.Merged `json:"merged,omitempty"`
 }

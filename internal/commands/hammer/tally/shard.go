@@ -1,7 +1,6 @@
 package tally
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -33,22 +32,10 @@ func (r *Result) Terms() []string {
 	return all
 }
 
-// MarshalJSON gives a shard the histograms of its waits, from which the sum takes its quantiles.
-func (r *Result) MarshalJSON() ([]byte, error) {
-	type fields Result
-	saved := fields(*r)
-	if r.Shard != nil && r.Histograms == nil {
-		for _, row := range r.Rows {
-			saved.Histograms = append(saved.Histograms, row.Plot.Waits.steps)
-		}
-	}
-	return json.Marshal(saved)
-}
-
 // IsShard reports whether a saved result is this shard, in a state that AddShard can use.
 func (r *Result) IsShard(s results.Shard) bool {
-	isDamaged := func(row *Row) bool { return row.Plot.Length < 0 || row.Plot.Waits.Step < 0 || row.Service != nil }
-	return r.Shard != nil && *r.Shard == s && len(r.Histograms) == len(r.Rows) && !slices.ContainsFunc(r.Rows, isDamaged)
+	isDamaged := func(row *Row) bool { return row.Plot.Length < 0 || row.Service != nil }
+	return r.Shard != nil && *r.Shard == s && !slices.ContainsFunc(r.Rows, isDamaged)
 }
 
 // WithoutCounts returns the whole call of a shard, before its first round.
@@ -71,7 +58,6 @@ func (r *Result) AddShard(part *Result) (runs []string) {
 	}
 	for i, row := range r.Rows {
 		earlier, counts := row.savedRuns(), part.Rows[i].Counts
-		counts.Plot.Waits.steps = part.Histograms[i]
 		row.Add(&counts)
 		runs = append(runs, slices.DeleteFunc(row.savedRuns(), func(run string) bool { return slices.Contains(earlier, run) })...)
 	}
