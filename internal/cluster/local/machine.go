@@ -36,7 +36,6 @@ type Machine struct {
 	spawn  *process.Spawner
 	toxi   *toxiproxy.ApiServer
 	limits hostLimits
-	swept  Swept
 	clocks clock.Method
 
 	template *postgres.Template
@@ -49,7 +48,7 @@ type Machine struct {
 }
 
 // Open cleans up after dead harnesses, and makes the work directory. It succeeds even if the
-// cleaning fails: see Swept.
+// cleaning fails.
 func Open(ctx context.Context) (*Machine, error) {
 	m, err := openIn(process.BaseDir())
 	if err != nil {
@@ -76,11 +75,7 @@ func openIn(base string) (*Machine, error) {
 		Command:  []string{self, "host"},
 		clusters: map[*Cluster]bool{}, toxi: links.NewToxiproxy(), limits: defaultLimits,
 	}
-	var sweepErr error
-	m.swept, sweepErr = Sweep(base)
-	if sweepErr != nil {
-		m.swept.Killed = append(m.swept.Killed, "not all: "+sweepErr.Error())
-	}
+	_, _ = Sweep(base) // the remains of a dead harness must not stop this one
 	if m.work, err = process.NewWorkdir(base); err != nil {
 		return nil, err
 	}
@@ -111,9 +106,6 @@ func addressable(a netip.Addr) error {
 	}
 	return l.Close()
 }
-
-// Swept returns what Open has cleaned up.
-func (m *Machine) Swept() Swept { return m.swept }
 
 // Clocks returns the method by which the clocks of nodes are set.
 func (m *Machine) Clocks() string { return m.clocks.String() }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -58,8 +57,8 @@ func TestKilledHarness(t *testing.T) {
 		t.Fatalf("w2 is not stopped: %v %v", st, err)
 	}
 
-	if s, err := Sweep(base); err != nil || len(s.Dirs)+len(s.Killed) != 0 {
-		t.Fatalf("a sweep touched a running harness: %+v, %v", s, err)
+	if dirs, err := Sweep(base); err != nil || len(dirs) != 0 {
+		t.Fatalf("a sweep touched a running harness: %v, %v", dirs, err)
 	}
 	if err := cmd.Process.Kill(); err != nil {
 		t.Fatal(err)
@@ -75,9 +74,6 @@ func TestKilledHarness(t *testing.T) {
 	m, err := openIn(base)
 	if err != nil {
 		t.Fatal(err)
-	}
-	if s := m.Swept(); len(s.Dirs) != 1 || len(s.Killed) != 1 || !strings.HasPrefix(s.Killed[0], "stray") {
-		t.Errorf("swept %+v, want one directory and the stray process", s)
 	}
 	stalltest.Until(t, "the stray process is gone", func() bool { return gone(pids["stray"]) })
 	if err := m.Close(); err != nil {
@@ -133,13 +129,10 @@ func TestSweepSparesReusedPID(t *testing.T) {
 	dir := deadDir(t, base, `{"what":"trunca`,
 		process.Entry{What: "reused", PID: cmd.Process.Pid, Start: st.Start - 1},
 		process.Entry{What: "left", PID: other.Process.Pid, Start: ost.Start})
-	s, err := Sweep(base)
-	if err != nil {
+	if _, err := Sweep(base); err != nil {
 		t.Fatal(err)
 	}
-	if want := fmt.Sprintf("left (pid %d)", other.Process.Pid); !slices.Equal(s.Killed, []string{want}) {
-		t.Errorf("killed %v, want %s", s.Killed, want)
-	}
+	stalltest.Until(t, "the child of the dead harness is gone", func() bool { return gone(other.Process.Pid) })
 	if gone(cmd.Process.Pid) {
 		t.Error("a process with a reused pid was killed")
 	}
@@ -156,10 +149,10 @@ func TestSweepFindsMarkedOnes(t *testing.T) {
 	dir := filepath.Join(base, fmt.Sprintf("%d-1", os.Getpid()))
 	cmd, st := sleeper(t, process.MarkName+"="+dir)
 	deadDir(t, base, "", process.Entry{What: "its parent", PID: cmd.Process.Pid, Start: st.Start - 1})
-	s, err := Sweep(base)
-	if err != nil || len(s.Killed) != 1 {
-		t.Errorf("killed %v, %v; want the marked process", s.Killed, err)
+	if _, err := Sweep(base); err != nil {
+		t.Fatal(err)
 	}
+	stalltest.Until(t, "the marked process is gone", func() bool { return gone(cmd.Process.Pid) })
 	m, err := openIn(base)
 	if err != nil {
 		t.Fatal(err)

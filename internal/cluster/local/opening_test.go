@@ -21,8 +21,8 @@ func TestSweepWhileOpening(t *testing.T) {
 			case <-stop:
 				return
 			default:
-				if s, err := Sweep(base); err != nil || len(s.Dirs) > 0 {
-					t.Errorf("%+v, %v", s, err)
+				if dirs, err := Sweep(base); err != nil || len(dirs) > 0 {
+					t.Errorf("%v, %v", dirs, err)
 				}
 			}
 		}

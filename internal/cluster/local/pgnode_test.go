@@ -348,15 +348,6 @@ func TestPostgresOfKilledHarness(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		children := 0 // count only the children, because the server itself may still be ending
-		for _, killed := range m.Swept().Killed {
-			if strings.HasPrefix(killed, "process of a PostgreSQL server") {
-				children++
-			}
-		}
-		if want := len(report.PIDs) - 1; stopped != "" && children != want {
-			t.Errorf("swept %v, want %d children of the server", m.Swept(), want)
-		}
 		for _, pid := range report.PIDs {
 			if !gone(pid) {
 				t.Errorf("process %d is left", pid)

@@ -18,25 +18,17 @@ import (
 	"lockchaos/internal/cluster/local/process"
 )
 
-// Swept is the result of a sweep.
-type Swept struct {
-	Dirs   []string // removed work directories of dead harnesses
-	Killed []string // killed processes of dead harnesses, such as "redis-server n1 (pid 4711)"
-}
-
 // Sweep checks the work directories in base. If a harness is dead, it kills the remaining children
 // and removes the directory. It checks start times, so a reused pid is no danger. Two sweeps may
-// run at once. An error does not end a sweep.
-func Sweep(base string) (Swept, error) {
-	var out Swept
+// run at once. An error does not end a sweep. Sweep returns the directories of the dead harnesses.
+func Sweep(base string) (dirs []string, all error) {
 	entries, err := os.ReadDir(base)
 	if errors.Is(err, fs.ErrNotExist) {
-		return out, nil
+		return nil, nil
 	}
 	if err != nil {
-		return out, fmt.Errorf("cannot search %s for files of killed runs: %w", base, err)
+		return nil, fmt.Errorf("cannot search %s for files of killed runs: %w", base, err)
 	}
-	var all error
 	for _, e := range entries {
 		if !e.IsDir() {
 			continue
@@ -47,18 +39,16 @@ func Sweep(base string) (Swept, error) {
 			all = errors.Join(all, fmt.Errorf("cannot remove the work directory %s of a killed run: %w", s.dir, err))
 		}
 		if dead {
-			out.Dirs = append(out.Dirs, s.dir)
-			out.Killed = append(out.Killed, s.killed...)
+			dirs = append(dirs, s.dir)
 		}
 	}
-	return out, all
+	return dirs, all
 }
 
 // sweep handles one work directory.
 type sweep struct {
-	dir    string
-	boot   string
-	killed []string
+	dir  string
+	boot string
 }
 
 // run cleans up after a dead harness. dead reports whether the harness was dead.
@@ -131,15 +121,12 @@ func readJournal(path string) ([]process.Entry, error) {
 func (s *sweep) killAll(children []process.Entry) {
 	var waiting []process.Entry
 	for _, e := range children {
-		if e.Boot != s.boot {
-			continue // no process survives a restart of the machine
-		}
-		if s.kill(e) {
+		if e.Boot == s.boot && e.Signal(syscall.SIGKILL) { // no process survives a restart of the machine
 			waiting = append(waiting, e)
 		}
 	}
 	for _, e := range append(s.marked(), postgres.Servers(s.dir)...) {
-		if s.kill(e) {
+		if e.Signal(syscall.SIGKILL) {
 			waiting = append(waiting, e)
 		}
 	}
@@ -151,19 +138,11 @@ func (s *sweep) killAll(children []process.Entry) {
 	}
 }
 
-func (s *sweep) kill(e process.Entry) bool {
-	if !e.Signal(syscall.SIGKILL) {
-		return false
-	}
-	s.killed = append(s.killed, fmt.Sprintf("%s (pid %d)", e.What, e.PID))
-	return true
-}
-
 // killMarked kills the processes that hosts have started and not ended.
 func (s *sweep) killMarked() {
 	list := s.marked()
 	for _, e := range list {
-		s.kill(e)
+		e.Signal(syscall.SIGKILL)
 	}
 	s.await(list)
 }
