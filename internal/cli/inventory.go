@@ -141,10 +141,7 @@ func (f inventoryFlags) readRegister() ([]byte, error) {
 // folderInRepository returns the path of a folder from the root of its Git repository. It returns "" for a folder
 // outside any repository.
 func folderInRepository(dir string) string {
-	dir, err := filepath.Abs(dir)
-	if err == nil {
-		dir, err = filepath.EvalSymlinks(dir)
-	}
+	dir, err := input.RealPath(dir)
 	for root := dir; err == nil; root = filepath.Dir(root) {
 		if _, absent := os.Lstat(filepath.Join(root, ".git")); absent == nil { // a file in a worktree or a submodule
 			folder, _ := filepath.Rel(root, dir)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lazy"
 )
 
@@ -38,7 +39,7 @@ func (in *included) addAll(names []string) error {
 		if err != nil {
 			return err
 		}
-		dir, err := realPath(filepath.Dir(top))
+		dir, err := input.RealPath(filepath.Dir(top))
 		if err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/internal/cli/git"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/redact"
 )
 
@@ -26,7 +27,7 @@ func projectOf(ctx context.Context, m *results.Manifest, dir string, command []s
 	if !NamesFiles(command, folder) && NamesFiles(command, ".") { // the results have moved
 		folder = "."
 	}
-	folder, err := realPath(folder)
+	folder, err := input.RealPath(folder)
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +65,7 @@ func NamesFiles(command []string, folder string) bool {
 // describe returns the index for the run in dir, without its list of files.
 func (p *project) describe(ctx context.Context, dir string, command []string) index {
 	x := index{Folder: relative(p.root, p.folder)}
-	if dir, err := realPath(dir); err == nil && below(p.root, dir) {
+	if dir, err := input.RealPath(dir); err == nil && below(p.root, dir) {
 		x.Run = relative(p.folder, dir)
 	}
 	if call := callOf(dir); git.IsCommit(call.Commit) {
@@ -87,7 +88,7 @@ func (p *project) describe(ctx context.Context, dir string, command []string) in
 
 // callOf returns the nearest result above a run that names a commit. A part of a suite names none.
 func callOf(dir string) (call results.Result) {
-	dir, _ = realPath(dir) // the caller has opened it
+	dir, _ = input.RealPath(dir) // the caller has opened it
 	for ; call.Commit == "" && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		_ = results.Load(dir, results.ResultFile, &call) // most folders have none
 	}
@@ -116,18 +117,10 @@ func (p *project) portable(command []string) (moved []string) {
 func (p *project) portablePath(match string) string {
 	before, file, _ := strings.Cut(match, "/")
 	file = "/" + file
-	if dir, err := realPath(filepath.Dir(file)); err == nil && below(p.root, dir) {
+	if dir, err := input.RealPath(filepath.Dir(file)); err == nil && below(p.root, dir) {
 		return before + "./" + relative(p.folder, filepath.Join(dir, filepath.Base(file)))
 	}
 	return before + filepath.Base(file)
-}
-
-func realPath(name string) (string, error) {
-	name, err := filepath.Abs(name)
-	if err != nil {
-		return "", err
-	}
-	return filepath.EvalSymlinks(name)
 }
 
 // within returns the path of a name for a program that runs in a folder.

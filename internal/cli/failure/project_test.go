@@ -13,11 +13,12 @@ import (
 	"testing"
 
 	"lockchaos/internal/cli/git"
+	"lockchaos/internal/text/input"
 )
 
 // folderWith writes files into a new folder. A text that begins with -> makes a link.
 func folderWith(t *testing.T, files map[string]string) string {
-	dir, err := realPath(t.TempDir())
+	dir, err := input.RealPath(t.TempDir())
 	for name, text := range files {
 		file := filepath.Join(dir, name)
 		if err == nil {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/cli/git"
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/program"
 )
 
@@ -51,7 +52,7 @@ func (o *Opened) Restore(ctx context.Context, use Use) (folder, about string, er
 	case use == ControlOfItself:
 		return "", "", fmt.Errorf("the code from before your fix is in no commit. %s", o.AskForCode())
 	default:
-		if o.Host, err = realPath("."); clone != "" && x.Commit != "" {
+		if o.Host, err = input.RealPath("."); clone != "" && x.Commit != "" {
 			o.Host = string(clone)
 		} else {
 			o.index.Folder, o.index.GoBuild = ".", x.GoBuild.from(x.Folder)

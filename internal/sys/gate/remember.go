@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"lockchaos/internal/text/input"
 )
 
 // Saved results cannot prove who has made them. So the user's cache has an empty file for each command that
@@ -26,7 +28,7 @@ func Remember(results string) {
 // Remembers reports whether the user has started a command in the working folder before, and has saved its
 // results above this path.
 func Remembers(command []string, saved string) bool {
-	at, err := realPath(saved)
+	at, err := input.RealPath(saved)
 	for ; err == nil; at = filepath.Dir(at) {
 		note, _ := noteOf(command, at) // after an error, it names no file
 		if _, err := os.Stat(note); err == nil {
@@ -44,22 +46,14 @@ func noteOf(command []string, results string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	working, err := realPath(".")
+	working, err := input.RealPath(".")
 	if err != nil {
 		return "", err
 	}
-	results, err = realPath(results)
+	results, err = input.RealPath(results)
 	if err != nil {
 		return "", err
 	}
 	hash := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", command, working, results))
 	return filepath.Join(cache, "lockchaos", "started", fmt.Sprintf("%x", hash)), nil
-}
-
-func realPath(path string) (string, error) {
-	path, err := filepath.Abs(path)
-	if err != nil {
-		return "", err
-	}
-	return filepath.EvalSymlinks(path)
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 )
 
 // Limit is the largest size of one kind of file, in bytes.
@@ -103,4 +104,13 @@ func Size(r io.Reader) int64 {
 		return 0
 	}
 	return info.Size()
+}
+
+// RealPath returns the absolute path of a file, without symbolic links.
+func RealPath(path string) (string, error) {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return "", err
+	}
+	return filepath.EvalSymlinks(path)
 }
