@@ -1,8 +1,6 @@
 package record
 
 import (
-	"crypto/sha1"
-	"encoding/hex"
 	"regexp"
 	"slices"
 	"strconv"
@@ -148,8 +146,7 @@ var deletesByExpiry = regexp.MustCompile(`(?i)expire["']\s*,[^,]+,\s*["']?(0|-\d
 var dynamic = regexp.MustCompile(`(?i)call\(\s*[^"'\s]`)
 
 func (s *Scripts) scriptAbility(text []byte) ability {
-	hash := sha1.Sum(text)
-	key := hex.EncodeToString(hash[:])
+	key := rediscmd.Digest(text)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	known, ok := s.all[key]

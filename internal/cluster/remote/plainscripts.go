@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha1"
-	"encoding/hex"
 	"fmt"
 	"maps"
 	"slices"
@@ -150,11 +149,6 @@ const mostRecent = 500
 
 var unknownDigest = strings.Repeat("0", 2*sha1.Size)
 
-func digestOf(script string) string {
-	sum := sha1.Sum([]byte(script))
-	return hex.EncodeToString(sum[:])
-}
-
 // find returns nil for an unknown script.
 func (s *scripts) find(digest string) *rediscmd.Lua {
 	s.mu.Lock()
@@ -177,7 +171,7 @@ func (s *scripts) keep(digest string, script *rediscmd.Lua) {
 }
 
 func (s *scripts) learn(text string) *rediscmd.Lua {
-	digest := digestOf(text)
+	digest := rediscmd.Digest(text)
 	script := s.find(digest)
 	if script == nil {
 		script = rediscmd.ReadLua(text)

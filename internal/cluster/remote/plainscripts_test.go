@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"lockchaos/internal/cluster/ownredis"
+	"lockchaos/internal/protocol/rediscmd"
 	"lockchaos/internal/protocol/resp"
 	"lockchaos/internal/testkit/redistest"
 )
@@ -27,7 +28,7 @@ func TestAHarmlessScriptRunsWithACaution(t *testing.T) {
 	s.send(conn, "EVAL", hiddenIncr, "0", s.key()+":n")
 	s.await(ownredis.CodeUnchecked, 1)
 	do(t, server, "CLIENT", "KILL", "ID", s.askerID(server))
-	if got := s.send(conn, "EVALSHA", digestOf(hiddenIncr), "0", s.key()+":n"); got != "2" {
+	if got := s.send(conn, "EVALSHA", rediscmd.Digest(hiddenIncr), "0", s.key()+":n"); got != "2" {
 		t.Errorf("after the end of the connection that asks: %s", got)
 	}
 }
@@ -70,11 +71,11 @@ func TestOnlyScriptsInUseAreKept(t *testing.T) {
 	s.learn("return 'in use'")
 	for i := range 5 * mostRecent {
 		s.learn(fmt.Sprint("return ", i))
-		if s.find(digestOf("return 'in use'")) == nil {
+		if s.find(rediscmd.Digest("return 'in use'")) == nil {
 			t.Fatalf("it is lost after %d others", i)
 		}
 	}
-	if s.find(digestOf("return 0")) != nil {
+	if s.find(rediscmd.Digest("return 0")) != nil {
 		t.Error("the first of the others is still there")
 	}
 }

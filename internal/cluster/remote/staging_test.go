@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local"
 	"lockchaos/internal/history"
+	"lockchaos/internal/protocol/rediscmd"
 	"lockchaos/internal/protocol/resp"
 	"lockchaos/internal/testkit/redistest"
 	"lockchaos/internal/testkit/stalltest"
@@ -191,12 +192,12 @@ func TestStagingPassesNothingOutsideThePrefix(t *testing.T) {
 		s.expectRefusal(says)
 	}
 	conn := s.logIn()
-	if _, err := resp.Exchange(conn, "EVALSHA", digestOf(flush), "0"); !hasPrefix(err, "NOSCRIPT") {
+	if _, err := resp.Exchange(conn, "EVALSHA", rediscmd.Digest(flush), "0"); !hasPrefix(err, "NOSCRIPT") {
 		t.Errorf("the script of another user: %v", err)
 	}
 	s.await(history.CodeScriptHidden, 1)
 	s.send(conn, "SCRIPT", "LOAD", flush)
-	conn.Write(resp.Encode("EVALSHA", strings.ToUpper(digestOf(flush)), "0"))
+	conn.Write(resp.Encode("EVALSHA", strings.ToUpper(rediscmd.Digest(flush)), "0"))
 	s.expectRefusal("FLUSHDB")
 	if err := errors.Join(s.Close(), s.staging.Close()); err != nil || do(t, server, "DEBUG", "DIGEST") != before {
 		t.Errorf("the data has changed: %v", err)
@@ -260,7 +261,7 @@ func TestStagingKeepsTheRate(t *testing.T) {
 		s.acquire(op+1, func() {
 			for range 1 + retries {
 				s.send(conn, "SET", s.key(), "1", "NX")
-				resp.Exchange(conn, "EVALSHA", digestOf("unknown"), "1", s.key()) // its NOSCRIPT must not excuse the next SET
+				resp.Exchange(conn, "EVALSHA", rediscmd.Digest("unknown"), "1", s.key()) // its NOSCRIPT must not excuse the next SET
 			}
 		})
 	}
@@ -276,9 +277,9 @@ func TestStagingHoldsNeitherAFirstTryNorAHolder(t *testing.T) {
 	conn := s.logIn()
 	s.acquire(1, func() {
 		s.send(conn, "GET", s.key())
-		resp.Exchange(conn, "EVALSHA", digestOf("return 1"), "1", s.key())
+		resp.Exchange(conn, "EVALSHA", rediscmd.Digest("return 1"), "1", s.key())
 		s.send(conn, "SCRIPT", "LOAD", "return 1")
-		s.send(conn, "EVALSHA", digestOf("return 1"), "1", s.key())
+		s.send(conn, "EVALSHA", rediscmd.Digest("return 1"), "1", s.key())
 		s.send(conn, "GET", s.key())
 	})
 	for range 3 {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"lockchaos/internal/history"
+	"lockchaos/internal/protocol/rediscmd"
 	"lockchaos/internal/protocol/resp"
 	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/text/duration"
@@ -167,7 +168,7 @@ func (p *prober) askFresh(conn net.Conn, mark string) error {
 // askForScript tells servers apart by their script caches, which are not replicated.
 func (p *prober) askForScript(conn net.Conn) error {
 	if p.script != "" {
-		if _, err := resp.Exchange(conn, "EVALSHA", digestOf(p.script), "1", p.marker()); !hasPrefix(err, "NOSCRIPT") {
+		if _, err := resp.Exchange(conn, "EVALSHA", rediscmd.Digest(p.script), "1", p.marker()); !hasPrefix(err, "NOSCRIPT") {
 			return err
 		}
 		p.lostScript = true

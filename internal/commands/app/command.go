@@ -2,8 +2,6 @@ package app
 
 import (
 	"cmp"
-	"crypto/sha1"
-	"encoding/hex"
 	"slices"
 	"strconv"
 	"strings"
@@ -94,8 +92,7 @@ func (s *keySpec) parse(raw [][]byte) *command {
 	if c.Action == rediscmd.Script && !c.Unclear {
 		c.script = strings.ToLower(c.words[1])
 		if c.Name == "EVAL" {
-			hash := sha1.Sum(raw[1])
-			c.script = hex.EncodeToString(hash[:])
+			c.script = rediscmd.Digest(raw[1])
 		}
 	}
 	if len(c.Keys) == 0 {

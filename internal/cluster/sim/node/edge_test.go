@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"lockchaos/internal/cluster/sim/node/resp"
+	"lockchaos/internal/protocol/rediscmd"
 )
 
 // Replies to unusual arguments, as Redis 7.0.15 gives them.
@@ -57,15 +58,15 @@ func TestEdges(t *testing.T) {
 		{[]any{"EVAL", "return 1", 1}, errManyKeys},
 		{[]any{"EVAL", "return 1", -1}, errNegKeys},
 		{[]any{"EVALSHA", "abc", 0}, errNoScript},
-		{[]any{"EVALSHA", strings.ToUpper(sha1hex("return 1")), 0}, errNoScript},
+		{[]any{"EVALSHA", strings.ToUpper(rediscmd.Digest("return 1")), 0}, errNoScript},
 		{[]any{"EVAL", "return 1", 0}, int64(1)},
-		{[]any{"EVALSHA", strings.ToUpper(sha1hex("return 1")), 0}, int64(1)},
-		{[]any{"SCRIPT", "EXISTS", sha1hex("return 1"), "x"}, []any{int64(1), int64(0)}},
+		{[]any{"EVALSHA", strings.ToUpper(rediscmd.Digest("return 1")), 0}, int64(1)},
+		{[]any{"SCRIPT", "EXISTS", rediscmd.Digest("return 1"), "x"}, []any{int64(1), int64(0)}},
 		{[]any{"SCRIPT", "FLUSH", "foo"}, errScriptFlush},
 		{[]any{"SCRIPT", "FLUSH", "async"}, ok},
-		{[]any{"EVALSHA", sha1hex("return 1"), 0}, errNoScript},
+		{[]any{"EVALSHA", rediscmd.Digest("return 1"), 0}, errNoScript},
 		{[]any{"EVAL", "return redis.call('GET', 'l')", 0}, resp.Error(
-			errWrongType + " script: " + resp.Error(sha1hex("return redis.call('GET', 'l')")) + ", on @user_script:1.")},
+			errWrongType + " script: " + resp.Error(rediscmd.Digest("return redis.call('GET', 'l')")) + ", on @user_script:1.")},
 		{[]any{"FLUSHALL", "x"}, errSyntax},
 		{[]any{"PING", "a", "b"}, resp.Error("ERR wrong number of arguments for 'ping' command")},
 		{[]any{"DBSIZE"}, int64(1)},

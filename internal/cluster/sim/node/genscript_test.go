@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"lockchaos/internal/protocol/rediscmd"
 	"lockchaos/internal/testkit/repo"
 	"lockchaos/workloads"
 	"lockchaos/workloads/resource"
@@ -123,7 +124,7 @@ func (g *generator) eval(source string, keys, args []string) []string {
 	}
 	g.scripts = append(g.scripts, source)
 	if g.IntN(3) == 0 {
-		name, source = g.anyCase("EVALSHA"), sha1hex(source)
+		name, source = g.anyCase("EVALSHA"), rediscmd.Digest(source)
 	}
 	return append(append([]string{name, source, strconv.Itoa(len(keys))}, keys...), args...)
 }
@@ -137,11 +138,11 @@ func (g *generator) scriptCommand() []string {
 	case 0:
 		return []string{"SCRIPT", g.anyCase("LOAD"), g.pick(known, known, "return (")}
 	case 1:
-		return []string{"script", g.anyCase("EXISTS"), sha1hex(known), strings.ToUpper(sha1hex(known)), "x"}
+		return []string{"script", g.anyCase("EXISTS"), rediscmd.Digest(known), strings.ToUpper(rediscmd.Digest(known)), "x"}
 	case 2:
 		return []string{"SCRIPT", g.pick("FOO", "LOAD", "EXISTS")}
 	case 3:
-		return []string{"EVALSHA", strings.ToUpper(sha1hex(known)), "0"}
+		return []string{"EVALSHA", strings.ToUpper(rediscmd.Digest(known)), "0"}
 	}
 	return []string{"EVALSHA", g.pick("abc", strings.Repeat("f", 40)), g.pick("0", "1", "-1")}
 }

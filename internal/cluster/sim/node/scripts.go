@@ -2,11 +2,11 @@ package node
 
 import (
 	"crypto/sha1" // only for the names of scripts, not for security
-	"encoding/hex"
 	"strings"
 
 	"lockchaos/internal/cluster/sim/node/resp"
 	"lockchaos/internal/cluster/sim/node/script"
+	"lockchaos/internal/protocol/rediscmd"
 )
 
 // scriptCommands is a function, because Go rejects a variable as an initialization cycle.
@@ -22,14 +22,9 @@ func scriptCommands() []*command {
 	}
 }
 
-func sha1hex(s string) string {
-	sum := sha1.Sum([]byte(s))
-	return hex.EncodeToString(sum[:])
-}
-
 // load puts a script into the node's cache.
 func (n *Node) load(source string) (*script.Script, any) {
-	sha := sha1hex(source)
+	sha := rediscmd.Digest(source)
 	if s := n.scripts[sha]; s != nil {
 		return s, nil
 	}

@@ -2,12 +2,12 @@ package look
 
 import (
 	"context"
-	"crypto/sha1"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
+
+	"lockchaos/internal/protocol/rediscmd"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -43,7 +43,7 @@ var ErrSlow = errors.New("the server was too slow")
 // retryAfter is the time after a failed connection in which requests fail at once.
 const retryAfter = time.Second
 
-var scriptHash = fmt.Sprintf("%x", sha1.Sum([]byte(script)))
+var scriptHash = rediscmd.Digest(script)
 
 // NewReader returns a reader whose callers wait for at most patience.
 func NewReader(options redis.Options, limits Limits, patience time.Duration) *Reader {

@@ -1,13 +1,12 @@
 package stepping
 
 import (
-	"crypto/sha1"
-	"encoding/hex"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 
+	"lockchaos/internal/protocol/rediscmd"
 	"lockchaos/internal/text/lazy"
 )
 
@@ -39,8 +38,7 @@ func scriptOf(text string) *script {
 			calls = append(calls, name)
 		}
 	}
-	sum := sha1.Sum([]byte(text))
-	scripts[text] = &script{text, hex.EncodeToString(sum[:]), "EVAL{" + strings.Join(calls, " ") + "}"}
+	scripts[text] = &script{text, rediscmd.Digest(text), "EVAL{" + strings.Join(calls, " ") + "}"}
 	return scripts[text]
 }
 

@@ -1,13 +1,13 @@
 package stepping
 
 import (
-	"crypto/sha1"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"lockchaos/internal/history"
+	"lockchaos/internal/protocol/rediscmd"
 )
 
 // trace adds a command of the lock to the history. The commands of a transaction come with its end, because
@@ -44,7 +44,7 @@ type miss struct {
 func (p *play) dropAnsweredMiss(m *command) {
 	p.misses = slices.DeleteFunc(p.misses, func(x miss) bool {
 		isScript := func(word string) bool {
-			return strings.EqualFold(fmt.Sprintf("%x", sha1.Sum([]byte(word))), x.command.words[1])
+			return strings.EqualFold(rediscmd.Digest(word), x.command.words[1])
 		}
 		return x.command.by.client == m.by.client && slices.ContainsFunc(m.words, isScript)
 	})
