@@ -161,17 +161,8 @@ func (c *Cluster) upLinks(ctx context.Context) error {
 
 // each calls f for each item, for up to parallel items at once, and joins the errors.
 func each[T any](list []T, f func(T) error) error {
-	var wg sync.WaitGroup
 	errs := make([]error, len(list))
-	free := make(chan struct{}, parallel)
-	for i, v := range list {
-		free <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-free }()
-			errs[i] = f(v)
-		})
-	}
-	wg.Wait()
+	concurrent.Numbers(context.Background(), parallel, len(list), func(i int) { errs[i] = f(list[i]) })
 	return errors.Join(errs...)
 }
 

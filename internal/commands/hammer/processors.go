@@ -2,9 +2,9 @@ package hammer
 
 import (
 	"context"
+	"errors"
 	"os"
 	"runtime"
-	"sync/atomic"
 
 	"lockchaos/internal/sys/cgroup"
 	"lockchaos/internal/sys/concurrent"
@@ -25,21 +25,15 @@ func (c *Call) processors() int {
 // eachNumber calls do for the numbers below n, on some processors. It begins with 0, and begins no further one after an
 // error, or after the end of ctx.
 func eachNumber(ctx context.Context, processors, n int, do func(int) error) error {
-	var begun atomic.Int64
-	var hasFailed atomic.Bool
-	return concurrent.Each(make([]struct{}, max(1, processors)), func(struct{}) error {
-		for ctx.Err() == nil && !hasFailed.Load() {
-			next := int(begun.Add(1)) - 1
-			if next >= n {
-				break
-			}
-			if err := do(next); err != nil {
-				hasFailed.Store(true)
-				return err
-			}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	errs := make([]error, n)
+	concurrent.Numbers(ctx, processors, n, func(i int) {
+		if errs[i] = do(i); errs[i] != nil {
+			stop()
 		}
-		return nil
 	})
+	return errors.Join(errs...)
 }
 
 // onAllProcessors is like eachNumber, for the items of a list.

@@ -7,10 +7,12 @@ import (
 	"iter"
 	"path"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
 
+	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/text/lazy"
 )
 
@@ -42,13 +44,13 @@ func (v *Inventory) follow(ctx context.Context, dir fs.FS, files []*codeFile) {
 			}
 		}
 		s, contents, added := newSurvey(level), make([]string, len(files)), make([][]*Lock, len(files))
-		each(ctx, len(files), func(i int) {
+		concurrent.Numbers(ctx, runtime.GOMAXPROCS(0), len(files), func(i int) {
 			content, _, _ := read(dir, files[i].name) // it was readable a moment ago
 			if text := string(content); s.read(files[i].name, text) {
 				contents[i] = text
 			}
 		})
-		each(ctx, len(files), func(i int) { added[i] = files[i].findCallers(contents[i], s) })
+		concurrent.Numbers(ctx, runtime.GOMAXPROCS(0), len(files), func(i int) { added[i] = files[i].findCallers(contents[i], s) })
 		level = wrappersOf(slices.Concat(added...))
 	}
 }

@@ -12,9 +12,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 
+	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lazy"
 )
@@ -96,7 +95,7 @@ type codeFile struct {
 func (v *Inventory) Search(ctx context.Context, dir fs.FS) error {
 	v.Skipped = map[string]int{}
 	files, err := v.list(ctx, dir)
-	each(ctx, len(files), func(i int) { files[i].search(dir) })
+	concurrent.Numbers(ctx, runtime.GOMAXPROCS(0), len(files), func(i int) { files[i].search(dir) })
 	errs := []error{err}
 	files = slices.DeleteFunc(files, func(f *codeFile) bool {
 		errs = append(errs, f.err)
@@ -132,20 +131,6 @@ func (v *Inventory) Search(ctx context.Context, dir fs.FS) error {
 		errs = append(errs, v.findVersions(dir))
 	}
 	return cmp.Or(context.Cause(ctx), errors.Join(errs...))
-}
-
-// each calls do with the numbers below n, on all processors, until ctx ends.
-func each(ctx context.Context, n int, do func(int)) {
-	var next atomic.Int64
-	var workers sync.WaitGroup
-	for range runtime.GOMAXPROCS(0) {
-		workers.Go(func() {
-			for i := int(next.Add(1)); i <= n && ctx.Err() == nil; i = int(next.Add(1)) {
-				do(i - 1)
-			}
-		})
-	}
-	workers.Wait()
 }
 
 // search finds the calls of libraries in the file.

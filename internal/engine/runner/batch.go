@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
+	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/sys/standstill"
 	"lockchaos/internal/text/program"
 )
@@ -111,30 +112,14 @@ func (b Batch) Run(ctx context.Context) (string, []*results.Assessment, error) {
 	defer b.stop(nil)
 	b.exclusive = new(sync.RWMutex)
 	out := make([][]*results.Assessment, len(plan))
-	next := make(chan int)
-	var wg sync.WaitGroup
-	for range min(b.Jobs, len(plan)) {
-		wg.Go(func() {
-			for i := range next {
-				b := b
-				if plan[i].canary && b.uncounted() > 0 {
-					b.Progress = NoProgress{}
-				}
-				b.Progress.Started(plan[i].key)
-				out[i] = b.tries(ctx, dir, plan[i])
-			}
-		})
-	}
-	for i := range plan {
-		select {
-		case next <- i:
-			continue
-		case <-ctx.Done():
+	concurrent.Numbers(ctx, b.Jobs, len(plan), func(i int) {
+		b := b
+		if plan[i].canary && b.uncounted() > 0 {
+			b.Progress = NoProgress{}
 		}
-		break
-	}
-	close(next)
-	wg.Wait()
+		b.Progress.Started(plan[i].key)
+		out[i] = b.tries(ctx, dir, plan[i])
+	})
 	return b.finish(ctx, dir, slices.Concat(out...), len(plan))
 }
 

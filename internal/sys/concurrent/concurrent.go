@@ -1,10 +1,11 @@
-// Package concurrent runs a function for all items of a list at once, and has a sleep that
-// can be cancelled.
+// Package concurrent runs a function for many items at once, and has a sleep that can be cancelled.
 package concurrent
 
 import (
+	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 )
 
 // Each calls f for all items of a list at once and waits for all calls. It joins the errors
@@ -17,4 +18,19 @@ func Each[T any](list []T, f func(T) error) error {
 	}
 	wg.Wait()
 	return errors.Join(errs...)
+}
+
+// Numbers calls do for the numbers below n, in rising order, with at most some calls at once. It begins no further
+// call after the end of ctx, and waits for those that have begun.
+func Numbers(ctx context.Context, atOnce, n int, do func(int)) {
+	var begun atomic.Int64
+	var wg sync.WaitGroup
+	for range min(max(1, atOnce), n) {
+		wg.Go(func() {
+			for i := int(begun.Add(1)); i <= n && ctx.Err() == nil; i = int(begun.Add(1)) {
+				do(i - 1)
+			}
+		})
+	}
+	wg.Wait()
 }
