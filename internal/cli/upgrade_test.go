@@ -232,10 +232,14 @@ func TestReleasedRunsOpen(t *testing.T) {
 
 		c, url := serving(r.T, "--results", filepath.Join(r.dir, "local"))
 		run := "runs" + strings.TrimPrefix(r.glob("local/*/*/none/t1")[0], filepath.Join(r.dir, "local"))
-		for route, says := range map[string]string{
+		routes := map[string]string{
 			"": "runs/", "trend": "<html", run + "/": "<svg", run + "/history.jsonl": "lockchaos-history",
-			run + "/timeline.json": `"moments"`, "playground/playground.yaml": "expect:",
-		} {
+			"playground/playground.yaml": "expect:",
+		}
+		if r.commit == firstRelease {
+			routes[run+"/timeline.json"] = `"moments"`
+		}
+		for route, says := range routes {
 			if !strings.Contains(get(r.T, strings.TrimSuffix(url, "/")+"/"+route), says) {
 				r.Errorf("/%s lacks %q", route, says)
 			}

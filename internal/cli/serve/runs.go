@@ -2,7 +2,6 @@ package serve
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"io/fs"
 	"net/http"
@@ -13,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/checker/timeline"
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus"
 	"lockchaos/internal/engine/results"
@@ -63,8 +61,6 @@ func (s *server) runs(w http.ResponseWriter, r *http.Request) {
 		info, err = lstatAll(root, p)
 	}
 	switch {
-	case isMissing(err) && path.Base(p) == results.TimelineFile:
-		s.timeline(w, root, path.Dir(p))
 	case err != nil:
 		showError(w, http.StatusNotFound, errNoFile)
 	case info.IsDir() && !strings.HasSuffix(r.URL.Path, "/") && path.Base(r.URL.Path) != page.File:
@@ -121,23 +117,6 @@ func (s *server) file(w http.ResponseWriter, r *http.Request, root *os.Root, p s
 	}
 	w.Header().Set("Content-Type", kind)
 	http.ServeContent(w, r, "", info.ModTime(), f)
-}
-
-// timeline serves timeline.json for a run that has no such file.
-func (s *server) timeline(w http.ResponseWriter, root *os.Root, dir string) {
-	var run *results.Saved
-	if _, err := lstatAll(root, dir); err == nil {
-		run = s.saved(root, dir)
-	}
-	if run == nil || run.Timeline() == nil {
-		showError(w, http.StatusNotFound, errNoFile)
-		return
-	}
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	_ = json.NewEncoder(w).Encode(struct { // the visitor may have left
-		Version int `json:"version"`
-		*timeline.Timeline
-	}{1, run.Timeline()})
 }
 
 // report serves the page of the runs at or below a directory. chaos report makes the same page.
