@@ -14,11 +14,11 @@
 package locktest
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"path"
 	"path/filepath"
@@ -357,11 +357,8 @@ func writePage(t *testing.T, dir string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var b bytes.Buffer
-	if err := page.Write(&b, report.NewDigest([]*results.Saved{saved}), dir); err != nil {
-		t.Fatal(err)
-	}
-	if err := results.SaveBytes(dir, page.File, b.Bytes()); err != nil {
+	write := func(w io.Writer) error { return page.Write(w, report.NewDigest([]*results.Saved{saved}), dir) }
+	if err := results.SaveWritten(dir, page.File, write); err != nil {
 		t.Fatal(err)
 	}
 	return filepath.Join(dir, page.File)

@@ -1,7 +1,6 @@
 package app
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"slices"
@@ -195,8 +194,7 @@ func (r *Report) SaveRounds(dir string) error {
 }
 
 func savePage(dir string, result any, d document.Document) error {
-	var b bytes.Buffer
-	return errors.Join(results.Save(dir, File, result), d.HTML(&b), results.SaveBytes(dir, page.File, b.Bytes()))
+	return errors.Join(results.Save(dir, File, result), results.SaveWritten(dir, page.File, d.HTML))
 }
 
 // save writes the history of an answer, and keeps its timeline if that shows a stale write or a foreign release.

@@ -1,10 +1,10 @@
 package hammer
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -50,11 +50,8 @@ func (j *job) savePage(dirOfCall string) error {
 		return err
 	}
 	run.Loaded = j.history
-	var text bytes.Buffer
-	if err := page.Write(&text, report.NewDigest([]*results.Saved{run}), dir); err != nil {
-		return err
-	}
-	return results.SaveBytes(dir, page.File, text.Bytes())
+	digest := report.NewDigest([]*results.Saved{run})
+	return results.SaveWritten(dir, page.File, func(w io.Writer) error { return page.Write(w, digest, dir) })
 }
 
 // finish saves the result and its pages. why is the reason for an early end, or nil. done is set if there is an answer.
@@ -91,17 +88,9 @@ func (c *Call) save(dir string) error {
 	if err := errors.Join(c.saveJSON(dir), unsaved); err != nil {
 		return err
 	}
-	var text bytes.Buffer
-	if err := answer.Page(c.result, dir).HTML(&text); err != nil {
-		return err
-	}
-	return errors.Join(results.SaveBytes(dir, Page, text.Bytes()), results.SaveBytes(dir, tally.Plots, []byte(answer.Figure(c.result))))
+	return errors.Join(results.SaveWritten(dir, Page, answer.Page(c.result, dir).HTML), results.SaveBytes(dir, tally.Plots, []byte(answer.Figure(c.result))))
 }
 
 func (c *Call) saveJSON(dir string) error {
-	var text bytes.Buffer
-	if err := c.Write(&text, "json", dir, 0); err != nil {
-		return err
-	}
-	return results.SaveBytes(dir, File, text.Bytes())
+	return results.SaveWritten(dir, File, func(w io.Writer) error { return c.Write(w, "json", dir, 0) })
 }

@@ -17,9 +17,11 @@
 package results
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -137,6 +139,15 @@ func Save(dir, name string, v any) error {
 		return fmt.Errorf("write %s: %w", name, err)
 	}
 	return SaveBytes(dir, name, append(b, '\n'))
+}
+
+// SaveWritten saves all that write writes, or nothing if write fails.
+func SaveWritten(dir, name string, write func(io.Writer) error) error {
+	var b bytes.Buffer
+	if err := write(&b); err != nil {
+		return err
+	}
+	return SaveBytes(dir, name, b.Bytes())
 }
 
 // SaveBytes writes a file atomically. It does not follow an existing symbolic link.

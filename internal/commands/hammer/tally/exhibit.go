@@ -1,8 +1,8 @@
 package tally
 
 import (
-	"bytes"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -184,9 +184,5 @@ func (r *Result) SavePicture(dir string) error {
 
 // SaveClashes saves the file Picture.
 func SaveClashes(dir string, all []oracle.Shown) error {
-	var page bytes.Buffer
-	if err := oracle.DrawClashes(all, pictureCaption, &page); err != nil {
-		return err
-	}
-	return results.SaveBytes(dir, Picture, page.Bytes())
+	return results.SaveWritten(dir, Picture, func(w io.Writer) error { return oracle.DrawClashes(all, pictureCaption, w) })
 }
