@@ -1,7 +1,6 @@
 package call
 
 import (
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -35,7 +34,7 @@ func Given(flags *pflag.FlagSet, fits func(name string) bool) (args []string) {
 			values = list.GetSlice()
 		}
 		if f.Value.Type() == "stringSlice" {
-			values = []string{CommaList(values)}
+			values = []string{program.CommaList(values)}
 		}
 		for _, value := range values {
 			args = append(args, "--"+f.Name+"="+value)
@@ -50,13 +49,6 @@ func Of(kind results.Kind, flags *pflag.FlagSet) []string {
 		return !slices.Contains([]string{"results", IntoFlag, "shard", "format", "verbose"}, name)
 	}
 	return append([]string{string(kind)}, Given(flags, decidesWork)...)
-}
-
-// CommaList returns the value of a flag that takes a list.
-func CommaList(words []string) string {
-	var line strings.Builder
-	_ = csv.NewWriter(&line).WriteAll([][]string{words}) // a strings.Builder never fails
-	return strings.TrimSuffix(line.String(), "\n")
 }
 
 // ReadOptions reads the values of --option.

@@ -172,7 +172,7 @@ func planSearch(suite *scenario.Suite, s scenario.Search) (heading *results.Resu
 	args.text("nodes", o.Server)
 	setFlag(&args, "nodes", s.Nodes, &o.Nodes)
 	args.text("on", o.World)
-	args.text("only", call.CommaList(o.Only))
+	args.text("only", program.CommaList(o.Only))
 	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
 		args.text("option", call.OptionText(name, s.Options[name]))
 	}
@@ -196,7 +196,7 @@ func planVersus(c scenario.Comparison, world string, remote []string) (*results.
 	args := arguments{"versus"}
 	setFlag(&args, "down-after", (*time.Duration)(c.DownAfter), &o.DownAfter)
 	setFlag(&args, "hosts", c.Hosts, &o.Hosts)
-	args.text("locks", call.CommaList(c.Locks))
+	args.text("locks", program.CommaList(c.Locks))
 	args.text("on", world)
 	args.text("persistence", c.Persistence)
 	setFlag(&args, "seeds", c.Seeds, &o.Seeds)
@@ -239,11 +239,11 @@ func planHammer(h scenario.HammerCall, world string, remote []string) (*hammer.C
 	args.text("budget", h.Budget)
 	setFlag(&args, "down-after", (*time.Duration)(h.DownAfter), &o.DownAfter)
 	setFlag(&args, "every", (*time.Duration)(h.Every), &o.Every)
-	args.text("faults", call.CommaList(h.Faults))
+	args.text("faults", program.CommaList(h.Faults))
 	setFlag(&args, "for", (*time.Duration)(h.For), &o.For)
-	args.text("guard", call.CommaList(h.Guard))
+	args.text("guard", program.CommaList(h.Guard))
 	setFlag(&args, "keys", h.Keys, &o.Keys)
-	args.text("locks", call.CommaList(h.Locks))
+	args.text("locks", program.CommaList(h.Locks))
 	args.text("on", world)
 	args.text("persistence", h.Persistence)
 	setFlag(&args, "rest", (*time.Duration)(h.Rest), &o.Rest)

@@ -183,8 +183,4 @@ func startWatchdog(p *process.Process) (release func(), err error) {
 	}, cmd.Start()
 }
 
-func lastLines(output string) string {
-	const most = 20
-	lines := strings.Split(strings.TrimSpace(output), "\n")
-	return clean.Text(strings.Join(lines[max(0, len(lines)-most):], "\n"))
-}
+func lastLines(output string) string { return clean.Text(process.LastLines(output, 20)) }

@@ -56,17 +56,9 @@ func (c *Call) mayFastForward() bool {
 	return c.result.World == scenario.Simulation && len(c.kinds) > 0 && c.workload.Size == nil && isCostly
 }
 
-// retries spreads some times around their mean. Equal ones would split Redlock's votes again and again.
-func retries(mean time.Duration) (all scenario.Times) {
-	for _, percent := range []time.Duration{100, 71, 127, 89, 113, 79, 121} {
-		all = append(all, locks.Duration(mean*percent/100))
-	}
-	return all
-}
-
 func setTempo(w *scenario.Workload, s tally.Settings) {
 	w.Rest = scenario.Times{locks.Duration(s.Rest)}
-	w.Retry = retries(s.Retry)
+	w.Retry = scenario.Retries(s.Retry)
 	// A race in an acquire shows only if two workers try at once. On this beat, about each fifth retry has company.
 	w.Beat = locks.Duration(s.Retry / time.Duration(2*(max(s.Workers, usualWorkers)-1)))
 	w.Spacing = locks.Duration(s.Spacing)

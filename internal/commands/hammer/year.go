@@ -224,7 +224,7 @@ func (c *Call) labOf(text string) (*year.Lab, error) {
 	s.Lock.Token = l.OwnOptions.Token
 	s.Hosts = p.Workers
 	s.Workload = scenario.Workload{Kind: workloads.Default().Name, Discipline: history.ChecksLease, Rounds: 1, Work: workTimes(set, 0)}
-	s.Workload.Retry = retries(retryFor(set.Rest))
+	s.Workload.Retry = scenario.Retries(retryFor(set.Rest))
 	s.Deadline = locks.Duration(maxFor)
 	s.Expect = map[string]scenario.Expect{workload.None: {Outcome: scenario.AnyOutcome}}
 	lab := &year.Lab{Lock: l, Rest: p.Rest, Keys: p.Keys, Seed: set.Seed, Run: p.simulate}

@@ -215,6 +215,14 @@ type Workload struct {
 // Times is one time or several. Each try to acquire uses the next one.
 type Times []locks.Duration
 
+// Retries spreads some times around their mean. Equal ones would split Redlock's votes again and again.
+func Retries(mean time.Duration) (all Times) {
+	for _, percent := range []time.Duration{100, 71, 127, 89, 113, 79, 121} {
+		all = append(all, locks.Duration(mean*percent/100))
+	}
+	return all
+}
+
 // UnmarshalYAML reads a time or a list of times.
 func (t *Times) UnmarshalYAML(n ast.Node) error {
 	values := []ast.Node{n}

@@ -1,7 +1,10 @@
 // Package program writes the commands that this program suggests, so that the user can paste them.
 package program
 
-import "strings"
+import (
+	"encoding/csv"
+	"strings"
+)
 
 // built is the name of the program in a checkout, and in the docs.
 const built = "./chaos"
@@ -70,4 +73,11 @@ func Line(command []string) string {
 		words[i] = Quote(word)
 	}
 	return strings.Join(words, " ")
+}
+
+// CommaList returns the value of a flag that takes a list.
+func CommaList(words []string) string {
+	var line strings.Builder
+	_ = csv.NewWriter(&line).WriteAll([][]string{words}) // a strings.Builder never fails
+	return strings.TrimSuffix(line.String(), "\n")
 }

@@ -94,7 +94,5 @@ func locks(flag, value string) string {
 	for i := range list {
 		list[i] = Lock(list[i])
 	}
-	var line strings.Builder
-	_ = csv.NewWriter(&line).WriteAll([][]string{list}) // a strings.Builder never fails
-	return strings.TrimSuffix(line.String(), "\n")
+	return program.CommaList(list)
 }

@@ -137,7 +137,7 @@ func (t *Template) tool(ctx context.Context, input, name string, args ...string)
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if !p.Cmd.ProcessState.Success() {
-		return fmt.Errorf("%s: %s; its output:\n%s", name, p.Exit(), process.LastLines(process.LogSince(log, 0)))
+		return fmt.Errorf("%s: %s; its output:\n%s", name, p.Exit(), process.LastLines(process.LogSince(log, 0), 10))
 	}
 	return nil
 }

@@ -79,9 +79,8 @@ func LogSince(path string, from int64) string {
 	return string(b[from:])
 }
 
-// LastLines returns the last ten lines of a log.
-func LastLines(log string) string {
-	const most = 10
+// LastLines returns the last lines of a log.
+func LastLines(log string, most int) string {
 	lines := strings.Split(strings.TrimSpace(log), "\n")
 	return strings.Join(lines[max(0, len(lines)-most):], "\n")
 }

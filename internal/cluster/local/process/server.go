@@ -92,7 +92,7 @@ func (s *Server) startOnce(ctx context.Context) error {
 	} else if s.Busy != nil && s.Busy.MatchString(log) {
 		err = errBusy
 	}
-	return fmt.Errorf("node %s is not ready: %w; the last lines of %s:\n%s", s.Name, err, s.Log, LastLines(log))
+	return fmt.Errorf("node %s is not ready: %w; the last lines of %s:\n%s", s.Name, err, s.Log, LastLines(log, 10))
 }
 
 // Await calls probe until it succeeds. It gives up if the process ends, or if probe returns

@@ -1,10 +1,8 @@
 package result
 
 import (
-	"encoding/csv"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"lockchaos/internal/cluster"
@@ -69,10 +67,8 @@ func (s Settings) Check() error {
 
 // Call returns a command with some columns, and with the times of the table.
 func (t *Table) Call(command string, columns ...string) string {
-	var locks strings.Builder
-	_ = csv.NewWriter(&locks).WriteAll([][]string{columns}) // as the flag reads them; a Builder takes everything
 	s := t.Settings
-	text := fmt.Sprintf("%s %s --locks %s --ttl %s", program.Name(), command, program.Quote(strings.TrimSpace(locks.String())), s.TTL)
+	text := fmt.Sprintf("%s %s --locks %s --ttl %s", program.Name(), command, program.Quote(program.CommaList(columns)), s.TTL)
 	if s.Persistence != "" {
 		text += " --persistence " + s.Persistence
 	}

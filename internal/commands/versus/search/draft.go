@@ -74,10 +74,7 @@ func (l *lock) draft(name, about string) *draft {
 // retryEach sets the mean time between two tries of a host.
 func (d *draft) retryEach(mean time.Duration) {
 	retry := locks.Duration(mean.Round(time.Millisecond))
-	d.Workload.Rest, d.Workload.Retry = scenario.Times{retry * 3 / 2}, nil
-	for _, percent := range []locks.Duration{100, 71, 127, 89, 113, 79, 121} { // with equal times, hosts would split the votes again and again
-		d.Workload.Retry = append(d.Workload.Retry, retry*percent/100)
-	}
+	d.Workload.Rest, d.Workload.Retry = scenario.Times{retry * 3 / 2}, scenario.Retries(retry.D())
 }
 
 // worst puts the fault into a hold: w1 has the lock and has read, and w2 asks for the lock. w1 writes between the
