@@ -26,7 +26,7 @@ type Panel struct {
 	Name        string
 	Height      float64
 	Least, Most float64
-	// Curves have one colour. A point whose value is NaN interrupts its curve.
+	// Curves have one colour.
 	Curves []Curve
 	Bars   []Span // Colour is 0, or 1 for harm
 	// Rings mark harm, and Crosses refusals. Each is a time and a value. Stops are named lines across a lane.
@@ -269,10 +269,7 @@ func (k Course) drawCurve(c *canvas, curve Curve, y func(float64) float64) {
 	points, move := curve.Points, "M"
 	for i, p := range points {
 		isFlat := i > 0 && i+1 < len(points) && !slices.ContainsFunc(points[i-1:i+2], func(q [2]float64) bool { return q[1] != p[1] })
-		switch {
-		case math.IsNaN(p[1]):
-			move = "M"
-		case !isFlat:
+		if !isFlat {
 			d.WriteString(move + px(k.x(p[0])) + " " + px(y(p[1])))
 			move = "L"
 		}

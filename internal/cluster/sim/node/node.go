@@ -117,13 +117,6 @@ func (n *Node) tick() {
 	}
 }
 
-// Up reports whether the node answers.
-func (n *Node) Up() bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.up
-}
-
 // Persistence returns the kind of persistence: one of the Persist values.
 func (n *Node) Persistence() string { return n.options.Persistence }
 

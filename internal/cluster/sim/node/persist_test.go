@@ -144,14 +144,11 @@ func TestRestart(t *testing.T) {
 		n.Crash()
 		n.Crash()
 		want(t, n, ErrDown, "PING")
-		if n.Up() {
-			t.Error("a node is up after a crash")
-		}
 		time.Sleep(2 * time.Second)
 		n.Start()
 		second := n.RunID()
 		n.Start() // the node runs already, so this does nothing
-		if n.RunID() != second || second == first || !n.Up() {
+		if n.RunID() != second || second == first {
 			t.Errorf("run ids %s, %s, %s", first, second, n.RunID())
 		}
 		want(t, n, int64(57_000), "PTTL", "k") // the clock still runs, one second ahead

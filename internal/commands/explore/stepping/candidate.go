@@ -59,13 +59,11 @@ func (b *ballot) join(c *candidate) {
 	}
 }
 
-// joinNext starts one more campaign, and reports whether a host was left for it.
-func (b *ballot) joinNext() bool {
-	i := slices.IndexFunc(b.candidates, func(c *candidate) bool { return c.campaign == 0 })
-	if i >= 0 {
+// joinNext starts one more campaign, if a host is left for it.
+func (b *ballot) joinNext() {
+	if i := slices.IndexFunc(b.candidates, func(c *candidate) bool { return c.campaign == 0 }); i >= 0 {
 		b.join(b.candidates[i])
 	}
-	return i >= 0
 }
 
 // ensureRival makes sure that another candidate than c can show the state of the election.
