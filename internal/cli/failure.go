@@ -67,13 +67,7 @@ func withFailureFiles(cmd *cobra.Command) *cobra.Command {
 
 // refusingFailureFiles makes a command refuse failure files, and name the commands that take them.
 func refusingFailureFiles(cmd *cobra.Command) *cobra.Command {
-	run := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if err := refuseFailureFiles(args...); err != nil {
-			return err
-		}
-		return run(cmd, args)
-	}
+	cmd.PreRunE = func(_ *cobra.Command, args []string) error { return refuseFailureFiles(args...) }
 	return cmd
 }
 
