@@ -241,8 +241,5 @@ func (s *Shrinking) Tried(runs int, best *scenario.Scenario) {
 
 // redraw replaces the last line of a terminal.
 func redraw(w io.Writer, line string) {
-	if s, ok := w.(*clean.Screen); ok {
-		w = s.To
-	}
-	fmt.Fprint(w, "\r\x1b[K"+line)
+	fmt.Fprint(clean.Behind(w), "\r\x1b[K"+line)
 }

@@ -125,10 +125,7 @@ func (n *Night) call(ctx context.Context, p Part, out io.Writer) (code int, gap 
 	}
 	fmt.Fprintf(out, "== %s: %s\n", p.Title(), call.Line(args))
 	defer fmt.Fprintln(out)
-	screen := out
-	if s, ok := out.(*clean.Screen); ok { // the child shows live progress only if it writes to the terminal itself
-		screen = s.To
-	}
+	screen := clean.Behind(out) // the child shows live progress only if it writes to the terminal itself
 	code, err := worker.Call(ctx, append(args, "--"+call.IntoFlag+"="+p.Dir), screen)
 	switch {
 	case ctx.Err() != nil:

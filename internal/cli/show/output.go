@@ -56,10 +56,7 @@ func Columns(out io.Writer) int {
 // Terminal returns the width of the output. live is set if the output is a terminal.
 func Terminal(out io.Writer) (width int, live bool) {
 	const unknown = 120
-	if s, ok := out.(*clean.Screen); ok {
-		out = s.To
-	}
-	f, ok := out.(*os.File)
+	f, ok := clean.Behind(out).(*os.File)
 	if !ok || !term.IsTerminal(int(f.Fd())) {
 		return unknown, false
 	}

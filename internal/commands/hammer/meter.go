@@ -52,8 +52,8 @@ func startMeter(interrupt <-chan struct{}, r *tally.Result, e estimate, to io.Wr
 		fmt.Fprintln(m.to, answer.Takes(e.planned+e.after))
 	}
 	m.invites = r.Staging != nil
-	if screen, ok := to.(*clean.Screen); ok && columns > 0 { // it would remove the codes that move the cursor
-		m.to = screen.To
+	if columns > 0 { // a screen would remove the codes that move the cursor
+		m.to = clean.Behind(m.to)
 	}
 	m.draw()
 	m.ended.Go(func() {

@@ -40,10 +40,7 @@ func (d Document) Terminal(w io.Writer, depth Depth, width int) error {
 
 // colourful returns the terminal behind w, or nil if there is none or its user wants no colour.
 func colourful(w io.Writer) *os.File {
-	if s, ok := w.(*clean.Screen); ok { // it would remove the colours
-		w = s.To
-	}
-	f, isFile := w.(*os.File)
+	f, isFile := clean.Behind(w).(*os.File)
 	if !isFile || !term.IsTerminal(int(f.Fd())) || os.Getenv("NO_COLOR") != "" || os.Getenv("TERM") == "dumb" {
 		return nil
 	}

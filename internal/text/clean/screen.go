@@ -17,6 +17,14 @@ type Screen struct {
 // NewScreen returns a Screen that writes to a terminal, a file or a pipe.
 func NewScreen(to io.Writer) *Screen { return &Screen{To: to} }
 
+// Behind returns what w writes to if it is a Screen, or else w. Colours and moves of the cursor must go there.
+func Behind(w io.Writer) io.Writer {
+	if s, ok := w.(*Screen); ok {
+		return s.To
+	}
+	return w
+}
+
 func (s *Screen) Write(b []byte) (int, error) {
 	text := append(s.rest, b...)
 	clean := make([]byte, 0, len(text))
