@@ -85,7 +85,7 @@ func OpenHeader(path string) (Header, error) {
 		return Header{}, err
 	}
 	defer f.Close()
-	line, err := readLine(bufio.NewReader(f))
+	line, err := input.ReadLine(bufio.NewReader(f), MaxLine, errLong)
 	if err != nil {
 		return Header{}, &LineError{path, 1, string(line), err}
 	}
@@ -107,7 +107,7 @@ func readAll(r io.Reader, name string, lines int) (*History, error) {
 	br := bufio.NewReaderSize(r, 256<<10)
 	var read extent
 	for n := 1; ; n++ {
-		line, err := readLine(br)
+		line, err := input.ReadLine(br, MaxLine, errLong)
 		if err := read.add(line); err != nil {
 			return nil, &LineError{name, n, string(line), err}
 		}
@@ -154,26 +154,8 @@ func readError(name string, line int, err error) error {
 // of a large cluster and are much shorter.
 const MaxLine = 1 << 20
 
+// errLong limits a line because a file that is not a history may have no line ends.
 var errLong = fmt.Errorf("a line longer than %d bytes: this is not a history", MaxLine)
-
-// readLine reads a line with its line end. The length is limited because a file that is not a
-// history may have no line ends. The result may be a part of br's buffer, so use it before the next read.
-func readLine(br *bufio.Reader) ([]byte, error) {
-	var line []byte
-	for {
-		part, err := br.ReadSlice('\n')
-		if err == nil && line == nil {
-			return part, nil
-		}
-		line = append(line, part...)
-		if len(line) > MaxLine {
-			return line[:MaxLine], errLong
-		}
-		if !errors.Is(err, bufio.ErrBufferFull) {
-			return line, err
-		}
-	}
-}
 
 func (h *History) parse(line []byte, n int) error {
 	if err := input.CheckLine(line); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/internal/sys/rawio"
 	"lockchaos/internal/text/excerpt"
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/redact"
 )
 
@@ -328,25 +329,13 @@ func (r Reply) validate() error {
 	return nil
 }
 
+var errLong = fmt.Errorf("%w: a line longer than %d bytes", ErrProtocol, MaxLine)
+
 // readLine reads one line of at most MaxLine bytes, without its end.
 func readLine(br *bufio.Reader) ([]byte, error) {
-	var long []byte
-	for {
-		part, err := br.ReadSlice('\n')
-		if err == nil && long == nil {
-			return bytes.TrimSpace(part), nil
-		}
-		long = append(long, part...)
-		switch {
-		case len(long) > MaxLine:
-			return nil, fmt.Errorf("%w: a line longer than %d bytes", ErrProtocol, MaxLine)
-		case err == nil:
-			return bytes.TrimSpace(long), nil
-		case errors.Is(err, bufio.ErrBufferFull):
-		case errors.Is(err, io.EOF) && len(long) > 0:
-			return nil, fmt.Errorf("%w: the last line is cut off: %s", ErrEnded, excerpt.Of(long))
-		default:
-			return nil, err
-		}
+	line, err := input.ReadLine(br, MaxLine, errLong)
+	if errors.Is(err, io.EOF) && len(line) > 0 {
+		return nil, fmt.Errorf("%w: the last line is cut off: %s", ErrEnded, excerpt.Of(line))
 	}
+	return bytes.TrimSpace(line), err
 }

@@ -3,7 +3,6 @@ package host
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 )
 
 // Lines is the harness's side of the protocol for a caller that reads and writes the pipes itself. Replies
@@ -32,7 +31,7 @@ func (l *Lines) Feed(b []byte) error {
 	for l.rest = append(l.rest, b...); ; {
 		line, rest, whole := bytes.Cut(l.rest, []byte("\n"))
 		if len(line) > MaxLine {
-			return fmt.Errorf("%w: a line longer than %d bytes", ErrProtocol, MaxLine)
+			return errLong
 		}
 		if !whole {
 			return nil

@@ -3,6 +3,7 @@
 package input
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
@@ -89,6 +90,25 @@ func (l Limit) Read(r io.Reader) ([]byte, error) {
 			return nil, err
 		case len(part) == cap(part):
 			parts, part = append(parts, part), make([]byte, 0, min(2*len(part), maxPart))
+		}
+	}
+}
+
+// ReadLine reads a line with its end. Of a longer line than most, it returns the start and tooLong.
+// The result may be a part of br's buffer, so use it before the next read.
+func ReadLine(br *bufio.Reader, most int, tooLong error) ([]byte, error) {
+	var line []byte
+	for {
+		part, err := br.ReadSlice('\n')
+		if err == nil && line == nil {
+			return part, nil
+		}
+		line = append(line, part...)
+		if len(line) > most {
+			return line[:most], tooLong
+		}
+		if !errors.Is(err, bufio.ErrBufferFull) {
+			return line, err
 		}
 	}
 }
