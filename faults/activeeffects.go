@@ -102,8 +102,8 @@ func (a *effectOwner) reserve(properties, free []property, targets ...string) er
 	defer a.active.mu.Unlock()
 	for _, t := range targets {
 		for _, what := range slices.Concat(properties, free) {
-			if o := a.otherEffect(what, t); o != nil {
-				return &conflictError{t, o.by}
+			if by := a.otherIn(a.active.list, what, t); by != noFault {
+				return &conflictError{t, by}
 			}
 		}
 	}
@@ -138,14 +138,14 @@ func (a *effectOwner) releaseAll() {
 	a.active.end(func(x effect) bool { return x.by == a.name && x.what != hostKilled })
 }
 
-// otherEffect returns the same effect of another fault, or nil. mu is held.
-func (a *effectOwner) otherEffect(what property, target string) *effect {
-	for i := range a.active.list {
-		if x := &a.active.list[i]; x.by != a.name && x.what == what && x.target == target {
-			return x
+// otherIn returns the name of another fault that has this effect in a list.
+func (a *effectOwner) otherIn(list []effect, what property, target string) string {
+	for _, x := range list {
+		if x.by != a.name && x.what == what && x.target == target {
+			return x.by
 		}
 	}
-	return nil
+	return noFault
 }
 
 // has reports whether the fault itself has this effect on one of the targets.
@@ -164,10 +164,7 @@ const noFault = ""
 func (a *effectOwner) otherFault(what property, target string) string {
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
-	if o := a.otherEffect(what, target); o != nil {
-		return o.by
-	}
-	return noFault
+	return a.otherIn(a.active.list, what, target)
 }
 
 // blocker is like otherFault, but for several targets. changed is closed when the result may have
@@ -176,8 +173,8 @@ func (a *effectOwner) blocker(what property, targets []string) (by string, chang
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
 	for _, t := range targets {
-		if o := a.otherEffect(what, t); o != nil {
-			return o.by, a.active.changed
+		if by := a.otherIn(a.active.list, what, t); by != noFault {
+			return by, a.active.changed
 		}
 	}
 	return noFault, a.active.changed
@@ -200,12 +197,7 @@ func (a *effectOwner) now() moment {
 func (a *effectOwner) otherFaultSince(since moment, what property, target string) string {
 	a.active.mu.Lock()
 	defer a.active.mu.Unlock()
-	for _, x := range slices.Concat(since.acting, a.active.past[since.past:]) {
-		if x.by != a.name && x.what == what && x.target == target {
-			return x.by
-		}
-	}
-	return noFault
+	return a.otherIn(slices.Concat(since.acting, a.active.past[since.past:]), what, target)
 }
 
 // explain says which other fault has kept one of these nodes from answering since the given moment.

@@ -235,7 +235,7 @@ func (s *Schedule) mostVotes(ctx context.Context, f *scheduledFault) (string, in
 	best, most := "", -1
 	byOwner := map[string][]string{}
 	for _, n := range s.lockNodes {
-		if by, _ := f.spec.owner.blocker(down, []string{n}); by != noFault {
+		if f.spec.owner.otherFault(down, n) != noFault {
 			continue
 		}
 		exists, err := s.controls.Command(ctx, n, "EXISTS", s.lockKey)
