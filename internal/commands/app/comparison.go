@@ -34,13 +34,7 @@ type Comparison struct {
 }
 
 // Stop is one overlapped run.
-type Stop struct {
-	At          string               `json:"at"`
-	Result      string               `json:"result"` // "no damage", "damage", "not reached" or "unclear"
-	Note        string               `json:"note,omitempty"`
-	Differences []verdict.Difference `json:"differences,omitempty"`
-	Outputs     []string             `json:"outputs,omitempty"` // the last lines of both copies
-}
+type Stop verdict.Stop
 
 // compare judges all rounds.
 func compare(c *verdict.Case) *Comparison {

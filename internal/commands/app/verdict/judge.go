@@ -23,9 +23,11 @@ const (
 
 // Stop is the result of one attempt.
 type Stop struct {
-	At, Result, Note string
-	Differences      []Difference
-	Outputs          []string // the last lines of both copies
+	At          string       `json:"at"`
+	Result      string       `json:"result"` // "no damage", "damage", "not reached" or "unclear"
+	Note        string       `json:"note,omitempty"`
+	Differences []Difference `json:"differences,omitempty"`
+	Outputs     []string     `json:"outputs,omitempty"` // the last lines of both copies
 }
 
 // Difference is a value that no serial order gives.
