@@ -86,16 +86,8 @@ func (s *search) runCallers(ctx context.Context) {
 		if time.Until(end) < time.Since(began)/time.Duration(sets) {
 			return
 		}
-		s.runSet(ctx, s.setOf(numbers(sets*size+1, size)))
+		s.runSet(ctx, s.setOf(stepping.Span(sets*size+1, (sets+1)*size+1)))
 	}
-}
-
-func numbers(first, count int) []int {
-	all := make([]int, count)
-	for i := range all {
-		all[i] = first + i
-	}
-	return all
 }
 
 func (s *search) fixedSet() *level {

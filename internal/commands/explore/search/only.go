@@ -62,7 +62,7 @@ func (s selection) hasCallers() bool { return s.numbers != nil || s.hasSituation
 func (s selection) callerNumbers(size int) []int {
 	all := slices.Clone(s.numbers)
 	if s.hasSituation(allCallers) {
-		all = append(all, numbers(1, size)...)
+		all = append(all, stepping.Span(1, size+1)...)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)

@@ -36,7 +36,7 @@ func (s Schedule) Edits(can history.Abilities) (all []Edit) {
 		}
 	}
 	for host, program := range c.programs {
-		all = append(all, Edit{host: host, hostGoes: true, gone: span(0, len(program))})
+		all = append(all, Edit{host: host, hostGoes: true, gone: Span(0, len(program))})
 		for _, gone := range removals(program) {
 			all = append(all, Edit{host: host, gone: gone})
 		}
@@ -138,8 +138,8 @@ func joined(edits []Edit, host int) (all Edit) {
 	return all
 }
 
-// span returns the numbers from the first up to the end, without it.
-func span(first, end int) (list []int) {
+// Span returns the numbers from the first up to the end, without it.
+func Span(first, end int) (list []int) {
 	for i := first; i < end; i++ {
 		list = append(list, i)
 	}
@@ -152,12 +152,12 @@ var closing = map[history.Do]history.Do{history.Acquire: history.Release, histor
 // removals returns sets of positions that may go together: the whole program, all its extends, a call with all
 // up to its end, a call with only its end, a tick with its extend, and each single call.
 func removals(program []act) (all [][]int) {
-	all = append(all, span(0, len(program)), slices.DeleteFunc(span(0, len(program)), func(i int) bool { return program[i].do != history.Extend }))
+	all = append(all, Span(0, len(program)), slices.DeleteFunc(Span(0, len(program)), func(i int) bool { return program[i].do != history.Extend }))
 	for i, a := range program {
 		all = append(all, []int{i})
 		end := slices.IndexFunc(program[i:], func(o act) bool { return o.do == closing[a.do] })
 		if end > 0 {
-			all = append(all, span(i, i+end+1), []int{i, i + end})
+			all = append(all, Span(i, i+end+1), []int{i, i + end})
 		}
 		if a == work && i+1 < len(program) && program[i+1].do == history.Extend {
 			all = append(all, []int{i, i + 1})
