@@ -120,7 +120,7 @@ func TestTheOutageAgreesWithARecount(t *testing.T) {
 		m := outage.New(r, r.Locks[0], false)
 		m.MeanRest = time.Duration(s.rest * float64(time.Second))
 		got := m.Within(outage.Period{To: facts.Forever}).Lost.Seconds()
-		want, _ := s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split])
+		want, _ := s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split], l.machines < 5)
 		t.Logf("%s, %s of %s, %+v: %.1f s, recounted %.1f s", l.text, a.Fault, a.Length, s, got, want)
 		if math.Abs(got-want) > want/10+2*s.rest/float64(s.workers) { // two jobs may be just late
 			t.Fail()

@@ -1,6 +1,7 @@
 package hammer
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -125,8 +126,9 @@ func (s bruteSetting) scenario(l bruteLock, a year.Assumption, try int) (*scenar
 }
 
 // bruteCount looks at each worker every 10 ms. The clock of its job runs unless somebody works on its key, and the job
-// is late after a second. It returns the mean of the workers, in seconds.
-func (s bruteSetting) bruteCount(h *history.History, ignored string) (lost float64, hasTwoHolders bool) {
+// is late after a second. It returns the mean of the workers, in seconds. If the client refuses at once, a long call
+// hangs, so its clock runs beside a holder, too.
+func (s bruteSetting) bruteCount(h *history.History, ignored string, refusesAtOnce bool) (lost float64, hasTwoHolders bool) {
 	const step = 10 * time.Millisecond
 	inside, wants, clocks, hasWritten := map[string]string{}, map[string]string{}, map[string]time.Duration{}, map[string]bool{}
 	isHeld := func(key, except string) bool {
@@ -137,11 +139,12 @@ func (s bruteSetting) bruteCount(h *history.History, ignored string) (lost float
 		}
 		return false
 	}
-	now := time.Duration(0)
+	now, calls := time.Duration(0), map[string]time.Duration{}
 	for _, e := range h.Events {
 		for ; now < e.T; now += step {
 			for worker := range clocks {
-				if isHeld(wants[worker], ignored) {
+				called, isOpen := calls[worker]
+				if hangs := refusesAtOnce && isOpen && now-called > time.Second/2; !hangs && isHeld(wants[worker], ignored) {
 					continue
 				}
 				clocks[worker] += step
@@ -152,6 +155,12 @@ func (s bruteSetting) bruteCount(h *history.History, ignored string) (lost float
 					lost += step.Seconds()
 				}
 			}
+		}
+		switch e.Kind {
+		case history.Call:
+			calls[e.Host] = e.T
+		case history.Return:
+			delete(calls, e.Host)
 		}
 		switch {
 		case e.Kind == history.Call && e.Do == history.Acquire && e.Host != ignored:
@@ -207,8 +216,15 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 			if err != nil {
 				return err
 			}
-			h, err := p.simulate(sc, int64(1000+i), s.onKeys(sc, i))
-			without[i], broke[i] = s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split])
+			count := func() (float64, bool) {
+				h, failed := p.simulate(sc, int64(1000+i), s.onKeys(sc, i))
+				err = errors.Join(err, failed)
+				return s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split], l.machines < 5)
+			}
+			without[i], broke[i] = count()
+			sc.Faults = nil // this count also takes a back-off, or a hold of the ignored worker, for an outage
+			anyway, _ := count()
+			without[i] -= anyway
 			return err
 		})
 		if err != nil {

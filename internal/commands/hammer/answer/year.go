@@ -246,7 +246,7 @@ func cures(y *year.Year, withCaveats bool) (all []string) {
 		if c == nil || isCured(col) {
 			continue
 		}
-		words := joined(fmt.Sprintf("For %s, use %s.", col.Name, c.Code), c.Price, note)
+		words := joined(fmt.Sprintf("For %s, use %s.", col.Name, c.Code), note, c.Price)
 		if withCaveats {
 			words = joined(words, joined(c.Caveats...))
 		}
