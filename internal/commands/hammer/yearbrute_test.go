@@ -139,12 +139,12 @@ func (s bruteSetting) bruteCount(h *history.History, ignored string, refusesAtOn
 		}
 		return false
 	}
-	now, calls := time.Duration(0), map[string]time.Duration{}
+	now, calls, cutOff := time.Duration(0), map[string]time.Duration{}, ""
 	for _, e := range h.Events {
 		for ; now < e.T; now += step {
 			for worker := range clocks {
 				called, isOpen := calls[worker]
-				if hangs := refusesAtOnce && isOpen && now-called > time.Second/2; !hangs && isHeld(wants[worker], ignored) {
+				if hangs := refusesAtOnce && isOpen && now-called > time.Second/2; !hangs && isHeld(wants[worker], cutOff) {
 					continue
 				}
 				clocks[worker] += step
@@ -161,6 +161,8 @@ func (s bruteSetting) bruteCount(h *history.History, ignored string, refusesAtOn
 			calls[e.Host] = e.T
 		case history.Return:
 			delete(calls, e.Host)
+		case history.Fault:
+			cutOff = map[bool]string{true: ignored}[e.Fault.Step == history.FaultStart || e.Fault.Step == history.FaultProved]
 		}
 		switch {
 		case e.Kind == history.Call && e.Do == history.Acquire && e.Host != ignored:
@@ -208,9 +210,9 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 	o.TTL, o.DownAfter, o.Workers, o.Work, o.Rest, o.HasRest = seconds(s.ttl), seconds(s.downAfter), s.workers, seconds(s.work).String(), seconds(s.rest), true
 	o.Keys = s.keys
 	y, p := yearAlone(t, o), yearPlan{bubble: o.Bubble}
-	var minutes, broken, below, above float64
+	var minutes, backOff, broken, below, above float64
 	for _, a := range slices.DeleteFunc(slices.Clone(y.Assumed), func(a year.Assumption) bool { return a.Rate == 0 }) {
-		without, broke := make([]float64, tries), make([]bool, tries)
+		without, anyway, broke := make([]float64, tries), make([]float64, tries), make([]bool, tries)
 		err := eachNumber(t.Context(), runtime.GOMAXPROCS(0), tries, func(i int) error {
 			sc, err := s.scenario(l, a, i)
 			if err != nil {
@@ -222,9 +224,10 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 				return s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split], l.machines < 5)
 			}
 			without[i], broke[i] = count()
-			sc.Faults = nil // this count also takes a back-off, or a hold of the ignored worker, for an outage
-			anyway, _ := count()
-			without[i] -= anyway
+			if l.text == "redlock:hardened" { // this count takes its back-off for an outage. The fault displaces an unknown part of that
+				sc.Faults = nil
+				anyway[i], _ = count()
+			}
 			return err
 		})
 		if err != nil {
@@ -238,7 +241,7 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 			times = a.Rate * float64(min(l.machines, year.Zones))
 		}
 		for i := range tries {
-			sum += without[i]
+			sum, backOff = sum+without[i], backOff+times*anyway[i]/float64(tries)/60
 			if broke[i] {
 				n++
 			}
@@ -254,7 +257,8 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 	col := y.Columns[0]
 	t.Logf("%s: %.1f minutes, by brute force %.1f; two holders %.2f (%.2f to %.2f), by brute force %.2f (%.2f to %.2f)",
 		l.text, col.Without.Mean, minutes, col.TwoHolders.Mean, col.TwoHolders.Low, col.TwoHolders.High, broken, broken-below, broken+above)
-	if math.Abs(col.Without.Mean-minutes) > max(0.2, minutes/4) || col.TwoHolders.High < broken-below || col.TwoHolders.Low > broken+above {
+	nearest := min(max(col.Without.Mean, minutes-backOff), minutes)
+	if math.Abs(col.Without.Mean-nearest) > max(0.2, nearest/4) || col.TwoHolders.High < broken-below || col.TwoHolders.Low > broken+above {
 		t.Errorf("%s: the year is wrong", l.text)
 	}
 	return min(col.TwoHolders.Low, broken-below)
