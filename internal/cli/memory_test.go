@@ -27,3 +27,16 @@ func TestALimitOfMemory(t *testing.T) {
 		}
 	}
 }
+
+func TestATableThatDoesNotFitKeepsItsCounts(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	const line = `ulimit -d 240000; "$0" hammer --on sim --ttl 3s --work 5ms --workers 32 --locks single:hardened,sentinel:hardened; echo "exit $?"
+		"$0" report latest`
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", line, testtier.Program(t))
+	cmd.Dir = t.TempDir()
+	out, _ := cmd.CombinedOutput() // the text tells
+	told, saved, _ := strings.Cut(string(out), "exit 70")
+	if !strings.Contains(told, "out of memory: ") || !strings.Contains(saved, "ith the lock alone") {
+		t.Errorf("%.3000s", out)
+	}
+}

@@ -107,8 +107,20 @@ func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter 
 		j.assign(s, c.played)
 	}
 	meter.follow(c.result, batch.Dir, jobs, usualStart+c.lasts(jobs[0].round), c.waves(batch, jobs))
-	return c.runAndCount(ctx, batch, jobs, meter)
+	atOnce := len(jobs)
+	if batch.Around != nil && c.machine.bytes < scarceMemory {
+		atOnce = max(1, batch.Jobs)
+	}
+	for some := range slices.Chunk(jobs, atOnce) {
+		if err := c.runAndCount(ctx, batch, some, meter); err != nil {
+			return err
+		}
+	}
+	return nil
 }
+
+// scarceMemory may end a simulation within its first round. With less, each run saves its counts at once.
+const scarceMemory = 384 << 20
 
 func (c *Call) runAndCount(ctx context.Context, batch runner.Batch, jobs []*job, meter *meter) error {
 	broken := runAndCheck(ctx, batch, jobs)

@@ -73,7 +73,8 @@ func run(ctx context.Context, args []string, in io.Reader, out io.Writer, stop o
 	report, unread := io.ReadAll(crashed)
 	err = cmd.Wait()
 	switch ended, exited := errors.AsType[*exec.ExitError](err); {
-	case bytes.Contains(report, []byte("out of memory")), bytes.Contains(report, []byte("cannot allocate memory")):
+	case bytes.Contains(report, []byte("out of memory")), bytes.Contains(report, []byte("cannot allocate memory")),
+		bytes.Contains(report, []byte("runtime.sysMap(")): // the report may lack its first line
 		return 0, errors.New("out of memory: the simulation needs more than its limit allows")
 	case len(report) > 0:
 		line, _, _ := bytes.Cut(report, []byte("\n"))
