@@ -79,6 +79,7 @@ const (
 	minTTL     = 500 * time.Millisecond // the proof of a fault must fit into a lease
 	maxTTL     = time.Minute
 	maxKeys    = 1_000_000_000
+	maxWorkers = 10_000
 	maxWork    = 10 * maxTTL
 	maxFor     = 7 * 24 * time.Hour
 	// noFaults is the value of --faults for a call without any.
@@ -93,10 +94,10 @@ func (o Options) settings() (s tally.Settings, err error) {
 	switch {
 	case s.TTL < minTTL || s.TTL > maxTTL || s.TTL%time.Millisecond != 0:
 		return s, input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTTL)
-	case s.Workers < 2 || s.Workers > scenario.MaxHosts:
-		return s, input.BadValue("workers", "%d: expected 2 to %d", s.Workers, scenario.MaxHosts)
 	case o.Keys < 0 || o.Keys > maxKeys:
 		return s, input.BadValue("keys", "%d: expected 1 to %d", o.Keys, maxKeys)
+	case s.Workers < 2 || s.Workers > min(maxWorkers, scenario.MaxHosts*min(max(1, o.Keys), maxWorkers)):
+		return s, input.BadValue("workers", "%d: expected 2 to %d for each of the --keys, and at most %d", s.Workers, scenario.MaxHosts, maxWorkers)
 	case s.For != 0 && (s.For < time.Second || s.For > maxFor):
 		return s, input.BadValue("for", "%s: expected 1s to %s", s.For, maxFor)
 	case s.Every < 0 || s.Every > maxFor:

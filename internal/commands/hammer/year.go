@@ -222,7 +222,7 @@ func (c *Call) labOf(text string) (*year.Lab, error) {
 	s.Name, s.About = "year", about
 	s.Guards, s.Control = []string{workload.None}, scenario.NoControl
 	s.Lock.Token = l.OwnOptions.Token
-	s.Hosts = p.Workers
+	s.Hosts = min(p.Workers, scenario.MaxHosts)
 	s.Workload = scenario.Workload{Kind: workloads.Default().Name, Discipline: history.ChecksLease, Rounds: 1, Work: workTimes(set, 0)}
 	s.Workload.Retry = scenario.Retries(retryFor(set.Rest))
 	s.Deadline = locks.Duration(maxFor)
@@ -230,7 +230,9 @@ func (c *Call) labOf(text string) (*year.Lab, error) {
 	lab := &year.Lab{Lock: l, Rest: p.Rest, Keys: p.Keys, Seed: set.Seed, Run: p.simulate}
 	isStock := l.Stock && (l.Theirs == nil || strings.HasSuffix(text, ":stock")) && p.servers.Persistence == "" && !strings.Contains(text, ":persistence=")
 	lab.HasSnapshots = isStock || l.Setup.Persistence == cluster.PersistSnapshots
-	lab.Scenario, err = column.AsSaved(&s)
+	if lab.Scenario, err = column.AsSaved(&s); err == nil {
+		lab.Scenario.Hosts = p.Workers // each run takes only a share of them
+	}
 	return lab, err
 }
 

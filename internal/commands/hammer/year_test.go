@@ -206,6 +206,18 @@ func TestTheChoiceFlipsNearThePrintedLength(t *testing.T) {
 	}
 }
 
+func TestAFleetWithManyKeysHasAYear(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	for workers, jobs := range map[int]string{300: "jobs=50/s", 10_000: "jobs=2/s"} {
+		o := withYear(t, options(0, "", "single"), jobs)
+		o.Workers, o.Keys = workers, 1000
+		y := yearAlone(t, o)
+		if col := y.Columns[0]; y.Workers != workers || col.Unmeasured != "" || col.Without.Mean < 80 || col.Without.Mean > 105 {
+			t.Errorf("%d workers: %.0f minutes %s", y.Workers, col.Without.Mean, col.Unmeasured)
+		}
+	}
+}
+
 func TestTheLoadMustFitTheKeysAndTheWorkers(t *testing.T) {
 	for _, x := range []struct {
 		workers, keys int

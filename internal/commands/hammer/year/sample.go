@@ -40,11 +40,12 @@ func (l *Lab) with(workers, keys int, rest time.Duration) (other *Lab, slower fl
 	return other, slower
 }
 
-// smaller returns the fewest workers that each have the user's rate of jobs, and as many rivals for a key.
+// smaller returns the fewest workers that each have the user's rate of jobs, and as many rivals for a key. Together they
+// do at least a job a minute, because most runs would otherwise have none during the fault.
 func (l *Lab) smaller() *Lab {
 	all := l.Scenario.Hosts
-	workers := min(all, max(fewWorkers, all/l.Keys))
-	other, _ := l.with(workers, max(1, l.Keys*workers/all), l.Rest)
+	workers := min(all, scenario.MaxHosts, max(fewWorkers, all/l.Keys, int(math.Ceil(l.Rest.Minutes()))))
+	other, _ := l.with(workers, max(1, l.Keys*workers/all), min(l.Rest, time.Duration(workers)*time.Minute))
 	return other
 }
 
