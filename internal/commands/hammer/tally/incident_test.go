@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"lockchaos/checker"
 	"lockchaos/internal/testkit/notation"
 )
 
@@ -52,14 +51,7 @@ warmup
 
 func TestRightfulHoldersOfASemaphoreAreNoIncident(t *testing.T) {
 	h := notation.Parse(t, lateHolderOfASemaphore)[0].H
-	v, err := checker.Judge(h)
-	if err != nil {
-		t.Fatal(err)
-	}
-	counts, err := Count(Run{History: h, Verdict: v})
-	if err != nil {
-		t.Fatal(err)
-	}
+	counts := countsOf(t, h)
 	if len(counts.Incidents) != 1 || counts.Incidents[NoFault.Name].N != 0 {
 		t.Errorf("want only the late holder, got %v", counts.Incidents)
 	}
@@ -67,14 +59,7 @@ func TestRightfulHoldersOfASemaphoreAreNoIncident(t *testing.T) {
 
 func TestTheKindOfAnOverlapWithoutAFault(t *testing.T) {
 	for _, c := range notation.Parse(t, overlaps) {
-		v, err := checker.Judge(c.H)
-		if err != nil {
-			t.Fatal(err)
-		}
-		counts, err := Count(Run{History: c.H, Verdict: v})
-		if err != nil {
-			t.Fatal(err)
-		}
+		counts := countsOf(t, c.H)
 		if kind, _, _ := strings.Cut(c.Name, " "); len(counts.Incidents) != 1 || counts.Incidents[kind].N != 1 {
 			t.Errorf("%s: %v", c.Name, counts.Incidents)
 		}

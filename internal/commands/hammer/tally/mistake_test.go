@@ -40,14 +40,7 @@ func TestABusyMachineLeavesOnlyADoubt(t *testing.T) {
 		{"the same, accepted", neverReleases(3, 1100, 2100, 3100), []string{checker.Orphan}, results.ExitExpected},
 	} {
 		h := notation.Parse(t, "== "+c.name+"\n"+c.history)[0].H
-		v, err := checker.Judge(h)
-		if err != nil {
-			t.Fatal(err)
-		}
-		counts, err := Count(Run{History: h, Verdict: v})
-		if err != nil {
-			t.Fatal(err)
-		}
+		counts := countsOf(t, h)
 		row := &Row{Lock: "mine"}
 		row.Add(counts)
 		if d := (&Result{Rows: []*Row{row}, Accept: c.accept}).Describe(); d.ExitCode != c.code {
@@ -64,21 +57,14 @@ func TestASessionThatAFaultEndsIsNoMistake(t *testing.T) {
 	}{{"session=1", fault, 0}, {"session=1", "", 1}, {"until=50", fault, 1}} {
 		h := notation.Parse(t, "== late\ndiscipline=checks-lease\n10.5 record n1 set w1 owner=a "+c.lease+"\n50 record n1 expire owner=a\nwarmup\n"+
 			c.fault+"10-11 w1 acquire ok owner=a\n250-251 w1 check ok\n252-253 w1 release lost")[0].H
-		v, err := checker.Judge(h)
-		if err != nil {
-			t.Fatal(err)
-		}
-		counts, err := Count(Run{History: h, Verdict: v})
-		if err != nil {
-			t.Fatal(err)
-		}
+		counts := countsOf(t, h)
 		if len(counts.Mistakes) != c.mistakes {
 			t.Errorf("%s, with a fault %t: %v", c.lease, c.fault != "", counts.Mistakes)
 		}
 	}
 }
 
-// keepsTheKey returns a history in which no release of w1 removes its key, so that w2 asks in vain until the run is given up.
+// keepsTheKey returns a history in which each release of w1 leaves its key. So w2 is refused until the deadline.
 func keepsTheKey(earlierAcquire string) string {
 	lines := []string{"ttl=1000", "10.5 record n1 set w2 until=1010 owner=b by=w2", "10-11 w2 acquire ok owner=b",
 		"12-13 w2 release ok", "12.5 record n1 delete owner=b by=w2", "20-90 w1 acquire " + earlierAcquire,

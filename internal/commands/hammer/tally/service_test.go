@@ -83,14 +83,7 @@ func TestAStallDoesNotHideAServerThatIsDown(t *testing.T) {
 			h.Events[i] = history.Event{Seq: e.Seq, T: e.T, Kind: history.Note, Code: codes[e.T]}
 		}
 	}
-	v, err := checker.Judge(h)
-	if err != nil {
-		t.Fatal(err)
-	}
-	counts, err := Count(Run{History: h, Verdict: v})
-	if err != nil {
-		t.Fatal(err)
-	}
+	counts := countsOf(t, h)
 	if got, want := diaryWords(counts.Journal), "w1 away 100ms+5s, blind 199ms+4.9s"; got != want || counts.Outage.Length < 4*time.Second {
 		t.Errorf("%q with an outage of %s, expected %q", got, counts.Outage.Length, want)
 	}

@@ -3,7 +3,6 @@ package tally
 import (
 	"testing"
 
-	"lockchaos/checker"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/testkit/notation"
 )
@@ -45,14 +44,7 @@ ttl=1000
 				e.Fault.Row, e.Fault.Try = plan.Restart.Name, 1
 			}
 		}
-		v, err := checker.Judge(h)
-		if err != nil {
-			t.Fatal(err)
-		}
-		counts, err := Count(Run{History: h, Verdict: v})
-		if err != nil {
-			t.Fatal(err)
-		}
+		counts := countsOf(t, h)
 		if tries := Cell(counts.Tries); tries.With(Untested).N() > 0 || tries.LostUnheard().N() != c.lost {
 			t.Errorf("%s: %+v", c.name, tries)
 		}
