@@ -248,7 +248,9 @@ func (f hammerFlags) show(ctx context.Context, c *hammer.Call, batch runner.Batc
 	if _, isFlag := errors.AsType[*input.FlagError](err); isFlag || errors.Is(err, runner.ErrCommand) {
 		return exit.Usage(err)
 	}
-	if refusal, isEnded := errors.AsType[*exit.Error](context.Cause(ctx)); done && (!isEnded || refusal.Code == results.ExitHarness) {
+	cause, hasCode := errors.AsType[*exit.Error](context.Cause(ctx))
+	isRefused := hasCode && cause.Code != results.ExitHarness // a call that ran out of memory still prints its counts
+	if done && !isRefused {
 		if f.output != "terminal" { // other formats allow no further line
 			fmt.Fprintln(progress, "page:", filepath.Join(batch.Dir, hammer.Page))
 		}

@@ -111,8 +111,8 @@ func (p *process) Close(context.Context) error {
 	return nil
 }
 
-// Retire closes the clients of a worker that has left, so that its breakers probe no more. A client of Sentinels stays,
-// because its Close may wait for a mutex, which stops the clock.
+// Retire closes the clients of a worker that has left, so that its circuit breakers stop probing. It leaves a client of
+// Sentinels open: closing one may wait for a mutex, and virtual time cannot pass during such a wait.
 func (p *process) Retire() {
 	if p.c.group == nil {
 		p.server.Disconnect()

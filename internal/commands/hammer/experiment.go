@@ -119,7 +119,7 @@ func (c *Call) play(ctx context.Context, batch runner.Batch, jobs []*job, meter 
 	return nil
 }
 
-// scarceMemory may end a simulation within its first round. With less, each run saves its counts at once.
+// Below scarceMemory, a simulation may run out of memory within its first round. So we save the counts after each run.
 const scarceMemory = 384 << 20
 
 func (c *Call) runAndCount(ctx context.Context, batch runner.Batch, jobs []*job, meter *meter) error {

@@ -96,7 +96,7 @@ func (o Options) settings() (s tally.Settings, err error) {
 		return s, input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTTL)
 	case o.Keys < 0 || o.Keys > maxKeys:
 		return s, input.BadValue("keys", "%d: expected 1 to %d", o.Keys, maxKeys)
-	case s.Workers < 2 || s.Workers > min(maxWorkers, scenario.MaxHosts*min(max(1, o.Keys), maxWorkers)):
+	case s.Workers < 2 || s.Workers > maxWorkers || s.Workers > scenario.MaxHosts*max(1, o.Keys):
 		return s, input.BadValue("workers", "%d: expected 2 to %d for each of the --keys, and at most %d", s.Workers, scenario.MaxHosts, maxWorkers)
 	case s.For != 0 && (s.For < time.Second || s.For > maxFor):
 		return s, input.BadValue("for", "%s: expected 1s to %s", s.For, maxFor)

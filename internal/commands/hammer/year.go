@@ -230,10 +230,12 @@ func (c *Call) labOf(text string) (*year.Lab, error) {
 	lab := &year.Lab{Lock: l, Rest: p.Rest, Keys: p.Keys, Seed: set.Seed, Run: p.simulate}
 	isStock := l.Stock && (l.Theirs == nil || strings.HasSuffix(text, ":stock")) && p.servers.Persistence == "" && !strings.Contains(text, ":persistence=")
 	lab.HasSnapshots = isStock || l.Setup.Persistence == cluster.PersistSnapshots
-	if lab.Scenario, err = column.AsSaved(&s); err == nil {
-		lab.Scenario.Hosts = p.Workers // each run takes only a share of them
+	lab.Scenario, err = column.AsSaved(&s)
+	if err != nil {
+		return lab, err
 	}
-	return lab, err
+	lab.Scenario.Hosts = p.Workers // this may exceed MaxHosts, because each run takes only some of them
+	return lab, nil
 }
 
 func (p *yearPlan) simulate(s *scenario.Scenario, seed int64, pilot runner.Pilot) (*history.History, error) {

@@ -20,8 +20,8 @@ func Each[T any](list []T, f func(T) error) error {
 	return errors.Join(errs...)
 }
 
-// Numbers calls do for the numbers below n, in rising order, with at most some calls at once. It begins no further
-// call after the end of ctx, and waits for those that have begun.
+// Numbers calls do for the numbers below n, in rising order. At most atOnce calls run at the same time. When ctx
+// ends, Numbers starts no further call, and waits for the running ones.
 func Numbers(ctx context.Context, atOnce, n int, do func(int)) {
 	var begun atomic.Int64
 	var wg sync.WaitGroup

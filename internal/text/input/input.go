@@ -94,7 +94,7 @@ func (l Limit) Read(r io.Reader) ([]byte, error) {
 	}
 }
 
-// ReadLine reads a line with its end. Of a longer line than most, it returns the start and tooLong.
+// ReadLine reads a line, including its newline. If the line has more than most bytes, it returns those and the error tooLong.
 // The result may be a part of br's buffer, so use it before the next read.
 func ReadLine(br *bufio.Reader, most int, tooLong error) ([]byte, error) {
 	var line []byte

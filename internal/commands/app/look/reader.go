@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"lockchaos/internal/protocol/rediscmd"
-
 	"github.com/redis/go-redis/v9"
+
+	"lockchaos/internal/protocol/rediscmd"
 )
 
 // Reader reads keys over one connection of its own. It sends all waiting requests together, so a caller

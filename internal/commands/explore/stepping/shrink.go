@@ -138,7 +138,7 @@ func joined(edits []Edit, host int) (all Edit) {
 	return all
 }
 
-// Span returns the numbers from the first up to the end, without it.
+// Span returns the numbers from first to end-1.
 func Span(first, end int) (list []int) {
 	for i := first; i < end; i++ {
 		list = append(list, i)

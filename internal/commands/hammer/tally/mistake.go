@@ -108,7 +108,8 @@ func (c *analyser) confirmLongLease(n *Counts) {
 	}
 }
 
-// blameKeptKey replaces the orphans of a run whose key has outlived each release. The checker sees only the last one.
+// blameKeptKey reports a key that none of its worker's releases has removed. The checker reports only the last of those
+// releases as an orphan, so one mistake for the whole time replaces that.
 func (c *analyser) blameKeptKey(n *Counts) {
 	t := c.ending.kept
 	if t == nil {
@@ -207,8 +208,8 @@ func (c *analyser) asListed(m Mistake) Mistake {
 	return m
 }
 
-// hasLateAcquire reports whether the key at a time belongs to a worker whose acquire timed out after its last grant before
-// that key.
+// hasLateAcquire reports whether the key at a time may come from an acquire that had timed out. That is so if its worker
+// had a timeout before the key appeared, and no grant since.
 func (c *analyser) hasLateAcquire(at time.Duration) bool {
 	return slices.ContainsFunc(c.r.Tenures, func(t *facts.Tenure) bool {
 		isLate := false

@@ -98,7 +98,8 @@ func (c *analyser) try(f *fault, end time.Duration) (Tries, period) {
 			t.Condition = "Only if the machine comes back while a client still waits for it."
 		}
 	case t.Outcome == Held || t.Outcome == Back: // these say that the lock kept its rivals out
-		if t.Reason = c.doubtAbout(f, t.Work, late); t.Reason == "" && c.wasLostUnheard(f) {
+		t.Reason = c.doubtAbout(f, t.Work, late)
+		if t.Reason == "" && c.wasLostUnheard(f) {
 			t.Condition = "A server gave the lock to a second worker, whose client missed the reply. Only that key kept the others out."
 		}
 	}
@@ -189,7 +190,8 @@ func (c *analyser) wasLostAfterHold(g *facts.Grant) bool {
 	return isInLease && !slices.ContainsFunc(g.Tenures, (*facts.Tenure).RemovedByHost)
 }
 
-// wasLostUnheard reports whether a rival had the key at the end of a hold, without knowing it. With a quorum, that is one vote.
+// wasLostUnheard reports whether a rival had the key at the end of a hold, without knowing it.
+// It is false for Redlock, where one key is only a vote.
 func (c *analyser) wasLostUnheard(f *fault) bool {
 	g := f.holder(c.lock.Grants)
 	end := min(c.holds[g.Index].EndT, g.Call().T+c.ttl()-c.r.Tolerance.Resumed)

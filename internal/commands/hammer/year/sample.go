@@ -44,8 +44,10 @@ func (l *Lab) with(workers, keys int, rest time.Duration) (other *Lab, slower fl
 // do at least a job a minute, because most runs would otherwise have none during the fault.
 func (l *Lab) smaller() *Lab {
 	all := l.Scenario.Hosts
-	workers := min(all, scenario.MaxHosts, max(fewWorkers, all/l.Keys, int(math.Ceil(l.Rest.Minutes()))))
-	other, _ := l.with(workers, max(1, l.Keys*workers/all), min(l.Rest, time.Duration(workers)*time.Minute))
+	forAJobAMinute := int(math.Ceil(l.Rest.Minutes()))
+	workers := min(all, scenario.MaxHosts, max(fewWorkers, all/l.Keys, forAJobAMinute))
+	rest := min(l.Rest, time.Duration(workers)*time.Minute)
+	other, _ := l.with(workers, max(1, l.Keys*workers/all), rest)
 	return other
 }
 
