@@ -37,8 +37,8 @@ func pausesCommand() *cobra.Command {
 			return f.measure(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
-	cmd.Flags().DurationVar(&f.length, "for", 10*time.Minute, "how long to measure")
-	cmd.Flags().DurationVar(&f.over, "over", 10*time.Millisecond, "save only pauses of at least this length")
+	timeVar(cmd.Flags(), &f.length, "for", 10*time.Minute, "how long to measure")
+	timeVar(cmd.Flags(), &f.over, "over", 10*time.Millisecond, "save only pauses of at least this length")
 	cmd.Flags().StringVarP(&f.file, "output", "o", "pauses.txt", "the file in which to save the pauses, one on each line")
 	return cmd
 }

@@ -50,7 +50,7 @@ func watchCommand() *cobra.Command {
 	flags := cmd.Flags()
 	addServers(flags, &servers)
 	flags.StringVar(&metrics, "metrics", "", "serve metrics for Prometheus at this host:port (default: no metrics)")
-	flags.DurationVar(&window, "window", 10*time.Minute, "report only on this most recent period")
+	timeVar(flags, &window, "window", 10*time.Minute, "report only on this most recent period")
 	return cmd
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/internal/commands/odds"
+	"lockchaos/internal/text/duration"
 	"lockchaos/internal/report/document"
 )
 
@@ -50,7 +51,7 @@ func (p *oddsPage) read(r *http.Request) (odds.Question, error) {
 	}
 	var err error
 	if given.Has("ttl") {
-		if p.TTL, err = time.ParseDuration(given.Get("ttl")); err != nil {
+		if p.TTL, err = duration.Parse(given.Get("ttl")); err != nil {
 			return odds.Question{}, fmt.Errorf("ttl %q: expected a time such as 30s", given.Get("ttl"))
 		}
 	}

@@ -19,6 +19,8 @@ func TestParse(t *testing.T) {
 		heavy       bool
 	}{
 		{"40ms", 0.3, 0.04, false},
+		{"5 min", 0.3, 300, false},
+		{"p50=90s,p99=3min", 0.01, 180, true},
 		{"p50=40ms,p99=2s", 0.5, 0.04, true},
 		{"p50=40ms,p99=2s", 0.01, 2, true},
 		{"p50=40ms,p90=1s,p99=2s", 0.1, 1, true},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/internal/engine/distribution/measured"
+	"lockchaos/internal/text/duration"
 )
 
 // Forms lists what Parse accepts, for errors.
@@ -25,7 +26,7 @@ func Parse(text string) (Law, error) {
 	if strings.Contains(text, "=") {
 		text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == ',' || r == ' ' }), ",")
 	}
-	if d, err := time.ParseDuration(text); err == nil {
+	if d, err := duration.Parse(text); err == nil {
 		if err := check(d); err != nil {
 			return Law{}, err
 		}
@@ -55,7 +56,7 @@ func named(name, text string) (Law, error) {
 	var times []float64
 	for _, part := range strings.Split(text, ",") {
 		key, value, _ := strings.Cut(part, "=")
-		d, err := time.ParseDuration(value)
+		d, err := duration.Parse(value)
 		if err == nil {
 			err = check(d)
 		}
@@ -102,7 +103,7 @@ func named(name, text string) (Law, error) {
 
 // IsFile reports whether Parse takes a text for the name of a file.
 func IsFile(text string) bool {
-	_, err := time.ParseDuration(text)
+	_, err := duration.Parse(text)
 	name, _, _ := strings.Cut(strings.ReplaceAll(strings.TrimLeft(text, " ,"), " ", ","), ",")
 	quantiles := strings.Contains(name, "=") && !strings.Contains(name, "/")
 	return err != nil && !quantiles && !slices.Contains([]string{"lognormal", "weibull", "exponential", "uniform"}, name)
