@@ -73,9 +73,9 @@ func TestAKeptKeyIsOneBug(t *testing.T) {
 func TestLoadDoesNotExcuseAKeyThatOutlivesItsReleases(t *testing.T) {
 	busy := keepsTheKey("unknown") + "\n12000 stall 4000"
 	if p := verdictOf(t, busy).Progress; p.KeptKey == nil || p.Gap != nil {
-		t.Errorf("releases that succeeded: %+v, %+v", p.KeptKey, p.Gap)
+		t.Errorf("after releases that succeeded, expected a kept key and no gap, got %+v and %+v", p.KeptKey, p.Gap)
 	}
 	if p := verdictOf(t, strings.ReplaceAll(busy, "w1 release ok", "w1 release unknown")).Progress; p.KeptKey != nil || p.Gap == nil {
-		t.Errorf("releases that timed out: %+v, %+v", p.KeptKey, p.Gap)
+		t.Errorf("after releases that timed out, expected a gap and no kept key, got %+v and %+v", p.KeptKey, p.Gap)
 	}
 }

@@ -117,6 +117,9 @@ func (m *Measurement) LastGrant() (t time.Duration) {
 	return t
 }
 
+// SentinelsDisagree reports whether they named different masters at the end of the run.
+func (m *Measurement) SentinelsDisagree() bool { return m.r.DisputedMasters() != nil }
+
 // HasShortLease reports whether a late reply has left a holder less than half of its lease.
 func (m *Measurement) HasShortLease() bool {
 	return slices.ContainsFunc(m.r.Grants, func(g *facts.Grant) bool { return g.Ret().Validity < m.r.History.Header.TTL/2 })

@@ -191,6 +191,20 @@ func (r *Run) OpsOf(host string) []*Op { return r.opsOf[host] }
 // HasOneServer reports whether a single server keeps the lock.
 func (r *Run) HasOneServer() bool { return len(r.lockNodes) == 1 && r.History.Header.Members <= 1 }
 
+// DisputedMasters returns nil unless the Sentinels have last announced different masters.
+func (r *Run) DisputedMasters() []string {
+	masterOf := map[string]string{}
+	for _, e := range r.Masters {
+		if e.Text != e.Node { // a standby announces itself
+			masterOf[e.Text] = e.Node
+		}
+	}
+	if masters := slices.Compact(slices.Sorted(maps.Values(masterOf))); len(masters) > 1 {
+		return masters
+	}
+	return nil
+}
+
 // MasterFrom returns when Sentinels first made a node the master after a position. If they did not,
 // the Event of the Edge is nil.
 func (r *Run) MasterFrom(node string, from int64) Edge {

@@ -244,7 +244,7 @@ func (j *Judge) hangs(o *facts.Op) bool {
 
 // standstill describes some workers that wait. Without any, nobody works.
 func (j *Judge) standstill(waiting []string) *Standstill {
-	s := &Standstill{Until: j.end(), LastError: j.lastError(waiting), Masters: j.disputedMasters()}
+	s := &Standstill{Until: j.end(), LastError: j.lastError(waiting), Masters: j.r.DisputedMasters()}
 	if waiting == nil {
 		s.Since = j.lastWork()
 	}
@@ -277,20 +277,6 @@ func (j *Judge) lastError(workers []string) *ClientError {
 		default:
 			return &ClientError{o.Call.Host, o.Ret.Text, j.r.FailsOver() && IsReadOnly(o.Ret.Text)}
 		}
-	}
-	return nil
-}
-
-// disputedMasters returns nil unless the Sentinels have last announced different masters.
-func (j *Judge) disputedMasters() []string {
-	masterOf := map[string]string{}
-	for _, e := range j.r.Masters {
-		if e.Text != e.Node { // a standby announces itself
-			masterOf[e.Text] = e.Node
-		}
-	}
-	if masters := slices.Compact(slices.Sorted(maps.Values(masterOf))); len(masters) > 1 {
-		return masters
 	}
 	return nil
 }

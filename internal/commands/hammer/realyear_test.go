@@ -100,6 +100,12 @@ func TestRealServersGiveNoYearIfPacketsCannotBeDropped(t *testing.T) {
 // byRealPlan plays the runs that real servers would get. The simulation stands in for them. change may be nil.
 func byRealPlan(t *testing.T, o Options, change func(*scenario.Scenario)) year.Column {
 	t.Helper()
+	return byEditedHistories(t, o, change, func(*history.History) {})
+}
+
+// byEditedHistories also lets a test change the history of each run before it is measured.
+func byEditedHistories(t *testing.T, o Options, change func(*scenario.Scenario), edit func(*history.History)) year.Column {
+	t.Helper()
 	c := planned(t, o)
 	lab, err := c.labOf(o.Locks[0])
 	if err != nil {
@@ -109,7 +115,12 @@ func byRealPlan(t *testing.T, o Options, change func(*scenario.Scenario)) year.C
 		if change != nil {
 			change(s)
 		}
-		return c.year.simulate(s, seed, pilot, load)
+		h, err := c.year.play(s, seed, pilot)
+		if err != nil {
+			return nil, err
+		}
+		edit(h)
+		return checker.Measure(h, load)
 	}
 	return played(t, c, lab.PlanReal(c.year.Assumed), lab.Lock.Machines)
 }
@@ -279,30 +290,38 @@ func TestTheTableHasAllWorkersOrRefuses(t *testing.T) {
 	}
 }
 
+// strandAll cuts each worker off for good. That stands for a client that hangs, once hideStranding has edited the history.
+func strandAll(s *scenario.Scenario) {
+	cut := s.Faults[0]
+	cut.Kind, cut.Hosts, cut.Nodes, cut.For, cut.Most = "partition", s.HostNames(), s.NodeNames(), 2*s.Deadline, 2*s.Deadline
+	s.Faults = append(s.Faults, cut)
+}
+
+func hideStranding(h *history.History) {
+	for i, e := range h.Events {
+		if e.Fault != nil && e.Fault.Name == "partition" {
+			h.Events[i] = history.Event{Seq: e.Seq, T: e.T, Kind: history.Stall}
+		}
+	}
+}
+
 // A client without a timeout can hang in each worker, so that no grant shows that the servers are back.
 func TestWorkersThatAllStayAwayAfterAProvedRepairNeverRecover(t *testing.T) {
-	c := planned(t, withYear(t, options(0, "none", "single"), only("hangs=1/year")...))
-	lab, err := c.labOf("single")
-	if err != nil {
-		t.Fatal(err)
-	}
-	lab.Run = func(s *scenario.Scenario, seed int64, pilot runner.Pilot, load checker.Load) (*checker.Measurement, error) {
-		cut := s.Faults[0]
-		cut.Kind, cut.Hosts, cut.For, cut.Most = "partition", s.HostNames(), 2*s.Deadline, 2*s.Deadline
-		s.Faults = append(s.Faults, cut)
-		h, err := c.year.play(s, seed, pilot)
-		if err != nil {
-			return nil, err
-		}
-		for i, e := range h.Events { // the partition stands for the client, so the history must not show it
-			if e.Fault != nil && e.Fault.Name == "partition" {
-				h.Events[i] = history.Event{Seq: e.Seq, T: e.T, Kind: history.Stall}
-			}
-		}
-		return checker.Measure(h, load)
-	}
-	col := played(t, c, lab.PlanReal(c.year.Assumed), 1)
+	col := byEditedHistories(t, withYear(t, options(0, "none", "single"), only("hangs=1/year")...), strandAll, hideStranding)
 	if cost := col.Cost(year.Hang.Name); cost == nil || !cost.IsEndless {
-		t.Errorf("%+v", col)
+		t.Errorf("expected a client that never recovers, got %+v", col)
+	}
+}
+
+func TestSentinelsThatDisagreeAfterARepairBlameNoClient(t *testing.T) {
+	col := byEditedHistories(t, withYear(t, options(0, "none", "sentinel"), only("hangs=1/year")...), strandAll, func(h *history.History) {
+		hideStranding(h)
+		last := h.Events[len(h.Events)-1]
+		for i := range 2 {
+			h.Events = append(h.Events, history.Event{Seq: last.Seq + 1 + int64(i), T: last.T, Kind: history.Master, Node: scenario.NodeName(i), Text: scenario.SentinelName(i)})
+		}
+	})
+	if !strings.Contains(col.Unmeasured, "the Sentinels still named different masters") {
+		t.Errorf("expected no estimate, got %+v", col)
 	}
 }

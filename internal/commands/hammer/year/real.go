@@ -182,6 +182,9 @@ func (r *RealRun) play() (*checker.Measurement, error) {
 	if r.lacksFailover(run) {
 		return nil, errors.New("the servers did not replace their master in time")
 	}
+	if run.GivenUp > 0 && run.SentinelsDisagree() { // no client could have recovered
+		return nil, errors.New("the Sentinels still named different masters after the repair")
+	}
 	return run, run.Unproved
 }
 
