@@ -2,12 +2,15 @@ package hammer
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/column"
 )
 
 var formatsInWords = []string{"terminal", "comment", "markdown", "html"}
@@ -112,6 +115,35 @@ func TestACellHasATimeOnlyWithTheDownAfterOfTheEstimate(t *testing.T) {
 		o.TTL, o.DownAfter = 30*time.Second, downAfter
 		if c := planned(t, o); !c.setupOf(c.locks[0]).HasOwnTimeouts || c.setupOf(c.locks[1]).HasOwnTimeouts != want {
 			t.Errorf("with a down-after of %s, Sentinel must have times: %t", downAfter, want)
+		}
+	}
+}
+
+func TestASnippetCountsAsTestedOnlyIfItsRowHadIt(t *testing.T) {
+	snippet := column.CuresOf("go-redis", column.LostMaster)[0].Advice
+	for name, x := range map[string]struct {
+		inRow   *column.Advice
+		outcome trial.Outcome
+		want    string
+	}{
+		"the row had it":          {&snippet, trial.Back, "has tested these settings"},
+		"the row had another one": {&column.Advice{Client: snippet.Client, Code: "other"}, trial.Back, "has not measured these settings"},
+		"the row has no result":   {&snippet, trial.Untested, "has not measured these settings"},
+	} {
+		c := saved(t)
+		y := c.result.Year
+		y.Columns = slices.Delete(y.Columns, 2, 3) // Sentinel with client settings
+		y.Columns[1].Untried = &snippet
+		for _, row := range c.result.Lock("Sentinel").Rows {
+			row.Fix = x.inRow
+			for i := range row.Trials {
+				if row.Trials[i].Kind == catalogue.CrashWithSettings.Name {
+					row.Trials[i].Outcome, row.Trials[i].Work = x.outcome, x.outcome
+				}
+			}
+		}
+		if text := plainWords(t, c, "markdown"); !strings.Contains(text, x.want) {
+			t.Errorf("%s: the answer lacks %q:\n%s", name, x.want, text)
 		}
 	}
 }

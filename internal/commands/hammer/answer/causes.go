@@ -133,7 +133,7 @@ func (t table) setting(l *tally.Lock, d diagnosis.Diagnosis, shown *[]*column.Ad
 	if a.Code == "" {
 		return decided(withoutSetting(*a))
 	}
-	return slices.Concat(snippet(*a, "To shorten the outages of "+l.Name), onUntried(l))
+	return slices.Concat(snippet(*a, "To shorten the outages of "+l.Name), onUntried(l, a))
 }
 
 // causeEvidence has each cause of each cell, with the traffic of one of its workers.

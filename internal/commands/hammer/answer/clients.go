@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
@@ -34,8 +35,8 @@ func secondSnippet(a, first column.Advice) []document.Block {
 }
 
 // onUntried follows a snippet that the estimate has not measured.
-func onUntried(l *tally.Lock) []document.Block {
-	if len(l.Cell(catalogue.CrashWithSettings)) > 0 {
+func onUntried(l *tally.Lock, a *column.Advice) []document.Block {
+	if l.Fix != nil && l.Fix.Code == a.Code && l.Cell(catalogue.CrashWithSettings).Worst() != trial.Untested {
 		return aside(`Only the row "with client settings" has tested these settings.`)
 	}
 	return aside("This test has not measured these settings.")
@@ -69,7 +70,7 @@ func (t table) clientSettings() (all []document.Block) {
 				all = append(all, secondSnippet(*a, *first)...)
 			}
 			if !isMeasured {
-				all = append(all, onUntried(l)...)
+				all = append(all, onUntried(l, a)...)
 			}
 		}
 	}
