@@ -113,7 +113,7 @@ func (t table) safety(onLock string) string {
 		more = "No lock stops a paused worker from writing after its lease has expired, so protect the data as docs/fencing.md describes."
 	}
 	if safer := y.WithoutAGuard(); safer != y.Take && y.Find(safer).TwoHolders != nil && y.Dominant() == nil {
-		more = joined(more, "If you cannot, the safest set-up within the budget is "+safer+".")
+		more = joined(more, "For unprotected data, the safest set-up within the budget is "+safer+".")
 	}
 	return joined("Safety:", onLock, more)
 }

@@ -25,7 +25,7 @@ func Brief(d diagnosis.Diagnosis) string {
 	case d.Cause == diagnosis.DeadConnection && d.Hung != "":
 		return "a call hung on a dead connection. Set a command timeout."
 	case d.Cause == diagnosis.WaitedForAll:
-		return "calls waited for one server. Set per-server timeouts."
+		return "calls waited on a dead server. Set per-server timeouts."
 	}
 	return ""
 }
