@@ -38,6 +38,9 @@ func (p *Plan) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 	if err := p.learnLocks(ctx, batch); err != nil {
 		return nil, err
 	}
+	if err := p.fitJobsToLease(ctx, batch); err != nil {
+		return nil, err
+	}
 	t := &test{Plan: p, batch: batch, meter: meter, result: &Result{Dir: batch.Dir, counts: p.emptyResult()}}
 	t.result.counts.Started = planned.Started
 	err := t.playUnseen(ctx)

@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/trial"
+	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/results"
@@ -39,7 +40,7 @@ func (p *Plan) learnLocks(ctx context.Context, batch runner.Batch) error {
 }
 
 func (p *Plan) learn(ctx context.Context, batch runner.Batch, l *lock) error {
-	run, err := p.tryOut(ctx, batch, l, 1)
+	run, err := p.tryOut(ctx, batch, l, 1, 0)
 	if err != nil {
 		return err
 	}
@@ -90,7 +91,7 @@ func (p *Plan) findKey(ctx context.Context, batch runner.Batch, l *lock, run *fa
 	}
 	key, err := lockkey.Only(templates, func(key string) (bool, error) {
 		l.setKey(key)
-		run, err := p.tryOut(ctx, batch, l, 2)
+		run, err := p.tryOut(ctx, batch, l, 2, 0)
 		return err == nil && len(run.Tenures) > 0 && lockkey.WhyUnreadable(run.History.Events) == "", err
 	})
 	if err != nil {
@@ -123,14 +124,14 @@ func (l *lock) setKey(template string) {
 	l.Lock.Key, l.Lock.FixedKey = template, !strings.Contains(template, "{lock}")
 }
 
-// tryOut lets one worker take the lock some times.
-func (p *Plan) tryOut(ctx context.Context, batch runner.Batch, l *lock, times int) (*facts.Run, error) {
+// tryOut lets one worker do some jobs.
+func (p *Plan) tryOut(ctx context.Context, batch runner.Batch, l *lock, jobs int, work time.Duration) (*facts.Run, error) {
 	s, err := p.experiment(l, round{}, withoutFaults, workload.None)
 	if err != nil {
 		return nil, err
 	}
-	s.Hosts, s.Workload.Rounds = 1, times
-	s.Workload.Work, s.Workload.Patient, s.Workload.Recover = nil, false, 0
+	s.Hosts, s.Workload.Rounds = 1, jobs
+	s.Workload.Work, s.Workload.Patient, s.Workload.Recover = scenario.Times{locks.Duration(work)}, false, 0
 	h, err := unsavedRun(ctx, batch, s, batch.Seed, nil)
 	if err != nil {
 		return nil, err
@@ -148,5 +149,8 @@ func unsavedRun(ctx context.Context, batch runner.Batch, s *scenario.Scenario, s
 		return nil, err
 	}
 	defer os.RemoveAll(run.Logs)
+	if batch.Around != nil {
+		return run.Keep, run.DoIn(batch.Around, batch.World, io.Discard)
+	}
 	return run.Keep, run.Do(ctx, batch.World, io.Discard)
 }

@@ -8,6 +8,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/input"
 )
 
@@ -40,8 +41,8 @@ func readWork(text string, ttl time.Duration) (w jobLength, err error) {
 	if !isRange {
 		to = from
 	}
-	least, errFrom := time.ParseDuration(from)
-	most, errTo := time.ParseDuration(to)
+	least, errFrom := duration.Parse(from)
+	most, errTo := duration.Parse(to)
 	if errFrom != nil && errTo != nil {
 		if w.distribution, err = year.ReadWork(text, ttl); err != nil {
 			return w, input.BadValue("work", "%q: %w", text, err)

@@ -35,6 +35,7 @@ type yearPlan struct {
 	builtIn map[*lock]*year.Column
 	// mayUseServers is set if a lock that cannot be simulated gets its year on real servers.
 	mayUseServers bool
+	isInSuite     bool
 }
 
 // Without a word from the user, jobs come at usualJobs a second, unless the lock would be busier than usualLoad.
@@ -68,7 +69,7 @@ func (p *Plan) planYear(o Options) (*yearPlan, error) {
 	if o.narrowsFaults() && !isAsked {
 		return nil, nil
 	}
-	y := &yearPlan{bubble: o.Bubble, builtIn: map[*lock]*year.Column{}, mayUseServers: isAsked || !o.InSuite && o.World != scenario.Remote}
+	y := &yearPlan{bubble: o.Bubble, builtIn: map[*lock]*year.Column{}, isInSuite: o.InSuite, mayUseServers: isAsked || !o.InSuite && o.World != scenario.Remote}
 	y.servers = column.Settings{TTL: o.leaseOfYear(), Persistence: o.Persistence, DownAfter: cmp.Or(o.DownAfter, column.StockDownAfter), Cores: s.Cores}
 	y.Year = year.Year{
 		TTL: y.servers.TTL, Workers: o.Workers, Keys: max(1, o.Keys), Cores: cmp.Or(s.Cores, locks.DefaultCores),

@@ -106,7 +106,38 @@ func TestEveryJobOverrunsItsLease(t *testing.T) {
 	o := withYear(t, options(0, "restart", "single"), only("deaths=1/year", "jobs=1/h")...)
 	o.TTL, o.Work, o.Guards = 2*time.Second, "3s", []string{"none"}
 	c, _ := simulated(t, o, nil)
-	expect(t, c, results.ExitInconclusive, "Every job overruns its lease.", "A lease of 4 s", "A watchdog", "delayed jobs", "Jobs arrive at random and wait for the lock.")
+	expect(t, c, results.ExitExpected, "Every job overruns its lease.", "A lease of 4 s", "A watchdog", "delayed jobs", "Jobs arrive at random and wait for the lock.",
+		"no worker would write", "a server restarts empty two holders")
+}
+
+func TestTheTableKeepsLongJobsUnlessTheEstimateCountsTheirOverruns(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	for name, x := range map[string]struct {
+		lock    string
+		inSuite bool
+		code    int
+	}{
+		"a watchdog lets each job end":     {"single:watchdog=true", false, results.ExitExpected},
+		"a nightly run stays inconclusive": {"single", true, results.ExitInconclusive},
+	} {
+		o := withYear(t, options(0, "restart", x.lock), only("deaths=1/year", "jobs=1/h")...)
+		o.TTL, o.Work, o.Guards, o.InSuite = 2*time.Second, "3s", []string{"none"}, x.inSuite
+		c, _ := simulated(t, o, nil)
+		if work, code := c.result.Settings.MostWork, c.Describe().ExitCode; work != 3*time.Second || code != x.code {
+			t.Errorf("%s: jobs of %s and exit code %d, expected 3s and %d", name, work, code, x.code)
+		}
+	}
+}
+
+func TestTheLengthOfAJobIsReadAsPeopleTypeIt(t *testing.T) {
+	for text, want := range map[string]jobLength{
+		"5 min": {least: 5 * time.Minute, most: 5 * time.Minute}, "1d": {least: 24 * time.Hour, most: 24 * time.Hour}, "1,5 s - 2 min": {least: 1500 * time.Millisecond, most: 2 * time.Minute},
+	} {
+		if got, err := readWork(text, time.Hour); got != want || err != nil {
+			t.Errorf("%q is read as %+v (%v), expected %+v", text, got, err, want)
+		}
+	}
 }
 
 // The simulation stands in for real servers, and with the true lease and jobs it is the reference.

@@ -25,6 +25,9 @@ func heading(r *tally.Result) string {
 	case s.IsShortened:
 		words += " The jobs are shortened to " + workOf(s) + "."
 	}
+	if s.HadOverruns {
+		words += " Jobs as long as yours would outlast this lease, so no worker would write."
+	}
 	if y := r.Year; y != nil && y.Workers > s.Workers {
 		return fmt.Sprintf("%s The table tests %d workers on one key. The annual estimate covers all %d workers on %d keys.", words, s.Workers, y.Workers, y.Keys)
 	}

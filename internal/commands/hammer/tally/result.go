@@ -80,6 +80,8 @@ type Settings struct {
 	// IsShortened is set if the lease or the work are shorter than the user's. TrueTTL is then a lease that was.
 	IsShortened bool          `json:"shortened,omitempty"`
 	TrueTTL     time.Duration `json:"true_ttl,omitempty"`
+	// HadOverruns is set if the work was shortened because a lock could not finish a job within its lease.
+	HadOverruns bool `json:"had_overruns,omitempty"`
 	// Rest is the time between a release and the next try of that worker. Retry is the mean time after a failed try.
 	Rest  time.Duration `json:"rest"`
 	Retry time.Duration `json:"retry"`
