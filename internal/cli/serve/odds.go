@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"lockchaos/internal/commands/odds"
-	"lockchaos/internal/text/duration"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/duration"
 )
 
 // oddsPage is the form with the question, and its answer below it.
