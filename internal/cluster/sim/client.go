@@ -134,7 +134,7 @@ func (h hook) run(ctx context.Context, command func() error) error {
 		defer h.search.admit(number)()
 	}
 	_ = h.process.pass(h.link.timers, number) // if the host was killed, the command fails
-	h.process.putOffProbe(h.link)
+	h.process.putOffProbe(ctx, h.link)
 	began := time.Now()
 	err := command()
 	// One context can end the commands to several nodes, and circuit breakers can refuse several at once.

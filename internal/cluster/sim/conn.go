@@ -46,6 +46,8 @@ type conn struct {
 	thin bool
 	// search is set on a connection to a Sentinel.
 	search *masterSearch
+	// isStandIn drops each command, see standIn.
+	isStandIn bool
 
 	// These fields are guarded by the cluster's mutex.
 	stream        *stream
@@ -57,6 +59,7 @@ type conn struct {
 	stateful      bool // the client has a transaction or a subscription, so it must notice a broken stream
 	asksForMaster bool // with its last command
 	closed        bool
+	isAwaited     bool // Read waits for bytes
 	deadline      time.Time
 	alarm         time.Time // when a timer will wake Read
 }
@@ -120,12 +123,14 @@ func (k *conn) send(m *message) {
 		k.stateful = true
 	case m.is("UNWATCH"), m.is("EXEC"):
 		k.stateful = false
+	case m.is("PING") && k.putsOffPing():
+		return
 	}
 	if reply := setupReply(m); reply != nil && k.stream.idle() {
 		k.receive(reply, true)
 	} else if k.direct {
 		k.receive(k.link.c.runNow(m), true)
-	} else {
+	} else if !k.isStandIn {
 		k.stream.send(m)
 	}
 }
@@ -214,7 +219,9 @@ func (k *conn) await() error {
 			k.alarm = k.deadline
 			k.link.c.after(k.deadline.Sub(now), k.changed.Broadcast)
 		}
+		k.isAwaited = true
 		k.changed.Wait()
+		k.isAwaited = false
 	}
 }
 

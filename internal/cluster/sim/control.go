@@ -141,7 +141,11 @@ func (c *Cluster) withNode(name string, f func(*server) (string, error)) (string
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return f(s)
+	proof, err := f(s)
+	for _, l := range s.links {
+		l.noteChange()
+	}
+	return proof, err
 }
 
 // Command runs a command at a node at once, not over a link.

@@ -113,6 +113,10 @@ func (d *dialer) probe() {
 			return
 		}
 		d.last = err
+		if l.isInVain() {
+			l.afterRepair(d.probe)
+			return
+		}
 		l.c.after(l.timers.Align(redialPeriod), d.probe)
 	})
 }

@@ -37,6 +37,7 @@ type link struct {
 	counts  cluster.Counts
 	traffic traffic.Totals
 	counted []*stream // the streams of traffic that the host may still have
+	putOff  []func()  // see afterRepair
 }
 
 type rule struct {
@@ -186,6 +187,7 @@ func (l *link) Apply(_ context.Context, id string, r cluster.Rule) error {
 		return fmt.Errorf("rule %s is already active", id)
 	}
 	l.rules = append(l.rules, rule{id: id, Rule: r})
+	l.noteChange()
 	for r.Silent && r.Drop && len(l.streams) > 0 {
 		l.streams[0].forget()
 	}
@@ -196,6 +198,7 @@ func (l *link) Lift(_ context.Context, id string) error {
 	l.c.mu.Lock()
 	defer l.c.mu.Unlock()
 	l.rules = slices.DeleteFunc(l.rules, func(r rule) bool { return r.id == id })
+	l.noteChange()
 	held, lost := l.held, l.lost
 	l.held, l.lost = nil, nil
 	if slices.ContainsFunc(l.rules, func(r rule) bool { return r.Drop }) {

@@ -32,8 +32,6 @@ type process struct {
 	stopped, ended bool
 	resumed        sync.Cond
 	conns          []*conn
-	// See Idle.
-	idleFrom, idleUntil time.Time
 }
 
 var _ host.Host = (*process)(nil)
@@ -111,14 +109,6 @@ func (p *process) Close(context.Context) error {
 	defer p.c.mu.Unlock()
 	p.end()
 	return nil
-}
-
-// Retire closes the clients of a worker that has left, so that its circuit breakers stop probing. It leaves a client of
-// Sentinels open: closing one may wait for a mutex, and virtual time cannot pass during such a wait.
-func (p *process) Retire() {
-	if p.c.group == nil {
-		p.server.Disconnect()
-	}
 }
 
 // end closes the connections of the process, and wakes its goroutines. The cluster's mutex is held.

@@ -22,7 +22,7 @@ const mostCommands = 4
 // newMasterClient returns the failover client of go-redis. Its pools have their real size, because the failed dials to
 // a dead Sentinel decide when the client asks another one.
 func (c *Cluster) newMasterClient(p *process, o *redis.FailoverOptions) *redis.Client {
-	search := &masterSearch{timers: c.group.searches[p.name], turn: make(chan struct{}, 1), commands: make(chan struct{}, mostCommands)}
+	search := &masterSearch{c: c, timers: c.group.searches[p.name], turn: make(chan struct{}, 1), commands: make(chan struct{}, mostCommands)}
 	h := hook{link: c.link(p.name, c.group.sentinels[0]), process: p, search: search}
 	o.Protocol, o.DisableIdentity, o.PipelinePoolSize, o.MaxConcurrentDials = 2, true, -1, o.PoolSize-mostCommands
 	o.ReadBufferSize, o.WriteBufferSize = bufferSize, bufferSize
@@ -34,10 +34,13 @@ func (c *Cluster) newMasterClient(p *process, o *redis.FailoverOptions) *redis.C
 		l := c.link(p.name, name)
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if err := search.connect(ctx, l, p); err != nil {
+		open := l.newConn
+		if isSubscription(ctx, l) && l.isInVain() && l.answersDial() != nil {
+			open = l.standIn
+		} else if err := search.connect(ctx, l, p); err != nil {
 			return nil, err
 		}
-		k := l.newConn(p)
+		k := open(p)
 		if l.server.monitor != nil {
 			k.pooled, k.search = true, search
 		}
@@ -56,14 +59,22 @@ func (c *Cluster) newMasterClient(p *process, o *redis.FailoverOptions) *redis.C
 // go-redis holds a mutex during only two other waits. A subscription connects under one, so its dial and
 // setupReply take no time. NewScriptServerSHA loads its script under one, and no built-in lock uses it. redsync has no mutex.
 type masterSearch struct {
+	c              *Cluster
 	timers         *draws.Stream
 	turn, commands chan struct{}
 	isAnswered     atomic.Bool
+	// pinged is the subscription whose health check is put off, or nil. The cluster's mutex guards it.
+	pinged *conn
 }
 
 func (s *masterSearch) begin() (end func()) {
 	s.turn <- struct{}{}
 	s.isAnswered.Store(false)
+	s.c.mu.Lock()
+	defer s.c.mu.Unlock()
+	if s.pinged != nil { // the search may close it
+		s.pinged.resumePings()
+	}
 	return func() { <-s.turn }
 }
 
@@ -90,12 +101,17 @@ func (s *masterSearch) beginDial(ctx context.Context) (_ context.Context, end fu
 	return context.WithValue(ctx, foundKey{}, found), func() { found(); cancel() }
 }
 
+// isSubscription tells its dial from one of the pool of a Sentinel, which has neither context.
+func isSubscription(ctx context.Context, l *link) bool {
+	_, hasDeadline := ctx.Deadline()
+	return l.server.monitor != nil && (hasDeadline || ctx == context.TODO())
+}
+
 // connect is one dial of a failover client. The cluster's mutex is held.
 func (s *masterSearch) connect(ctx context.Context, l *link, p *process) error {
-	_, hasDeadline := ctx.Deadline()
 	if l.server.monitor == nil {
 		ctx.Value(foundKey{}).(func())()
-	} else if hasDeadline || ctx == context.TODO() { // a subscription: the pool of a Sentinel has neither context
+	} else if isSubscription(ctx, l) {
 		return l.answersDial()
 	}
 	switch {

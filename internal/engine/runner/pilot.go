@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"strconv"
+	"sync"
 	"time"
 
 	"lockchaos/internal/history"
@@ -20,6 +21,8 @@ type Turn struct {
 	// HasWorked is set if the previous try got the lock. Waited is the time of its acquire and its release.
 	HasWorked bool
 	Waited    time.Duration
+	// HeldFor is the least time for which a holder still works under the key of the previous try, or 0.
+	HeldFor time.Duration
 }
 
 // Next is what a worker does: it leaves, or it waits and then asks for a key. Key 0 is the lock of the run.
@@ -29,45 +32,41 @@ type Next struct {
 	Leaves bool
 }
 
-// idler is a simulated host, which can save its background traffic while it sends no command of its own.
-type idler interface{ Idle(time.Duration) }
+// jobEnds knows until when the holder of each key works.
+type jobEnds struct {
+	mu    sync.Mutex
+	byKey map[int64]time.Time
+}
 
-// idleAtWork announces the work that follows each read. A watchdog would send commands meanwhile.
-func (s *session) idleAtWork(shortest time.Duration) {
-	h, isSimulated := s.host.(idler)
-	if !isSimulated || s.watchdog {
-		return
+// watch notes the start of each job of a worker. A job keeps its key for at least the given time.
+func (j *jobEnds) watch(s *session, least time.Duration) {
+	if !s.watchdog {
+		least = min(least, s.ttl)
 	}
 	used := s.used
 	s.used = func(e history.Event) {
 		used(e)
 		if e.Do == history.Read && e.Result == history.OK {
-			h.Idle(shortest)
+			j.mu.Lock()
+			defer j.mu.Unlock()
+			j.byKey[s.keyNumber.Load()] = time.Now().Add(least)
 		}
 	}
 }
 
-// idle returns for how long the worker does nothing. One that leaves is retired after a lease.
-func (n Next) idle(ttl time.Duration) time.Duration {
-	if n.Leaves {
-		return ttl
-	}
-	return n.Wait
+func (j *jobEnds) left(key int64) time.Duration {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return max(0, time.Until(j.byKey[key]))
 }
 
 // follow returns the function that lets a worker try again.
-func (s *session) follow(ctx context.Context, began time.Time, ask func(Turn) Next) func(done int) bool {
+func (s *session) follow(ctx context.Context, began time.Time, ends *jobEnds, ask func(Turn) Next) func(done int) bool {
 	doneBefore := 0
 	return func(done int) bool {
-		next := ask(Turn{Now: time.Since(began), HasWorked: done > doneBefore, Waited: s.waited})
+		next := ask(Turn{Now: time.Since(began), HasWorked: done > doneBefore, Waited: s.waited, HeldFor: ends.left(s.keyNumber.Load())})
 		doneBefore, s.waited = done, 0
 		s.keyNumber.Store(int64(next.Key))
-		if h, isSimulated := s.host.(interface{ Retire() }); isSimulated && next.Leaves {
-			time.AfterFunc(s.ttl, h.Retire) // its last releases may still be under way
-		}
-		if h, isSimulated := s.host.(idler); isSimulated {
-			h.Idle(next.idle(s.ttl))
-		}
 		return !next.Leaves && concurrent.Sleep(ctx, next.Wait) == nil
 	}
 }

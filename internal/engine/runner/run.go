@@ -169,7 +169,7 @@ func (r Run) recorder(out io.Writer, c Cluster) (*history.Recorder, error) {
 
 // Spec returns the specification of the cluster that the run needs.
 func (r Run) Spec() cluster.Spec {
-	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Thin: r.thin, Logs: r.Logs, Lock: r.lockName(), LockKey: cmp.Or(r.key, r.Scenario.Lock.Key), TTL: r.Scenario.Lock.TTL.D()}
+	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Thin: r.thin || r.Scenario.Workload.FastForward, Logs: r.Logs, Lock: r.lockName(), LockKey: cmp.Or(r.key, r.Scenario.Lock.Key), TTL: r.Scenario.Lock.TTL.D()}
 	s.Nodes, s.FastForward = append(r.Scenario.NodeSpecs(), r.resourceNode()), r.Scenario.Workload.FastForward
 	clocks, controlled := r.Scenario.Clocks(), r.Scenario.ControlledNodes()
 	for i := range s.Nodes {
@@ -341,7 +341,7 @@ func (l *activeRun) work(ctx context.Context) error {
 			}
 		})
 	}
-	began := time.Now()
+	began, ends := time.Now(), &jobEnds{byKey: map[int64]time.Time{}}
 	for i, s := range l.sessions {
 		settings := settings
 		settings.Host, settings.Hosts = i+1, len(l.sessions)
@@ -355,7 +355,7 @@ func (l *activeRun) work(ctx context.Context) error {
 			w.Host = sync.OnceValue(w.Host)
 		}
 		if l.Pilot != nil && len(settings.Work) > 0 {
-			s.idleAtWork(slices.Min(settings.Work))
+			ends.watch(s, slices.Min(settings.Work))
 		}
 		wg.Add(1)
 		go func() {
@@ -364,7 +364,7 @@ func (l *activeRun) work(ctx context.Context) error {
 			for again := true; again; again = l.restarted(ctx, s) {
 				more := l.inTempo(ctx, i, began, l.anotherRound(began))
 				if l.Pilot != nil {
-					more = s.follow(ctx, began, l.Pilot(i))
+					more = s.follow(ctx, began, ends, l.Pilot(i))
 				}
 				if err := w.Run(ctx, s, settings, more); err != nil {
 					s.fail(err)

@@ -36,3 +36,6 @@ func (w *Worker) Try(ctx context.Context, name, value string, luck float64) (*Le
 	}
 	return lease, err
 }
+
+// IsProbe reports whether the context of a command is that of a circuit breaker's probe.
+func IsProbe(ctx context.Context) bool { return ctx.Value(probeKey{}) != nil }

@@ -7,10 +7,13 @@ import (
 
 // This file finds the ticks that a long simulation may leave out. In a stable group, nine of ten ticks do nothing.
 
-// Rest returns how long the next Tick can be put off. That is the period of the pings if nothing else can become due, and
-// otherwise 0. A message may end the rest early.
+// mostPings is the longest rest, in periods of the pings. After five, a planned failover would find no good replica.
+const mostPings = 3
+
+// Rest returns how long the next Tick can be put off, which is 0 if anything but pings can become due. A rest is at most a
+// tenth of the down-after, unless that is shorter than the period of the pings. A message or a fault may end it early.
 func (s *Sentinel) Rest() time.Duration {
-	now, period := s.net.Now(), min(s.Ping, s.DownAfter)
+	now, period := s.net.Now(), min(max(s.Ping, s.DownAfter/10), mostPings*s.Ping, s.DownAfter)
 	isAboutToChange := func(p *peer) bool {
 		since := p.missedSince()
 		return !p.isDown && !since.IsZero() && now.Sub(since) > s.DownAfter-2*period

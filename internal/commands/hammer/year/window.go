@@ -101,24 +101,25 @@ type window struct {
 }
 
 // patience returns how long a refused worker sleeps. A long wait needs no ten tries a second, so the time between two
-// is a share of the time since the job began, or since a fault began or ended.
-func (w window) patience(began, work time.Duration, t runner.Turn) time.Duration {
-	const share, ofAJob = 16, 40
-	if w.faults == nil || t.Now < w.faults[0].From.At {
-		if work < longJob {
-			return 0
-		}
-		return max(0, min((t.Now-began)/share, work/ofAJob)-t.Waited)
-	}
-	since, until := began, w.deadline
+// is a share of the time since the job began, or since a fault began or ended. Away from faults, a worker also sleeps
+// through most of a long job of its holder, and is back at its full pace for the handover.
+func (l *Lab) patience(w window, began time.Duration, t runner.Turn) time.Duration {
+	const share, ofAJob, handover = 16, 3, 2 * time.Second
+	since, until, calmFrom := began, w.deadline, time.Duration(0)
 	for _, f := range w.faults {
 		for _, step := range []time.Duration{f.From.At, f.From.At + f.For.D()} {
 			if step <= t.Now {
-				since = max(since, step)
+				since, calmFrom = max(since, step), endOf(w.faults)+l.failover()+locks.DefaultReadTimeout.D()
 			} else {
 				until = min(until, step)
 			}
 		}
+	}
+	switch isCalm := t.Now >= calmFrom; {
+	case isCalm && t.HeldFor > 0 && l.work() >= longJob:
+		return max(0, min(t.HeldFor-handover, l.work()/ofAJob, until-t.Now))
+	case calmFrom == 0:
+		return 0
 	}
 	return max(0, min((t.Now-since)/share-t.Waited, until-t.Now))
 }
@@ -136,7 +137,7 @@ func (l *Lab) pilot(seed int64, w window) runner.Pilot {
 		key, onTime := -1, 0
 		return func(t runner.Turn) runner.Next {
 			if key >= 0 && !t.HasWorked {
-				tried = t.Now + w.patience(began, l.work(), t)
+				tried = t.Now + l.patience(w, began, t)
 				return runner.Next{Wait: tried - t.Now, Key: key}
 			}
 			if onTime++; tried <= w.settled || t.Waited >= outage.Grace {
