@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/checker/outage"
+	"lockchaos/internal/client/locks"
 )
 
 // This file turns the trials of a fault into its cost for each length, with an error.
@@ -68,7 +69,14 @@ func (s *sample) unseen(kind *Fault, length time.Duration, mean float64) float64
 	l, chance := s.lab, unseenCount/float64(len(s.tries))
 	lateJobs := min(chance*l.weightOfAJob(), max(mean, 2*length.Seconds()))
 	user := cmp.Or(l.user, l)
-	return lateJobs + min(chance, user.keyLoad())*user.ttl().Seconds()
+	return lateJobs + min(chance, user.mostStranded(length))*user.ttl().Seconds()
+}
+
+// mostStranded returns the largest share of the keys that a fault can leave locked. A key needs an acquire or a release
+// while the fault disturbs it, and a long job has neither for most of its time.
+func (l *Lab) mostStranded(length time.Duration) float64 {
+	disturbed := 2*length + l.failover() + locks.DefaultReadTimeout.D() // TCP may repeat a command after twice the length
+	return l.keyLoad() * min(1, 2*disturbed.Seconds()/l.meanWork().Seconds())
 }
 
 // estimate returns the mean outage of a role for a length, and its error. A length without trials of its own is the start

@@ -200,7 +200,8 @@ func (l *Lab) otherLengths(x *role) (added []*outcome) {
 	return added
 }
 
-// refine doubles each sample whose error matters for the minutes of the year, if more tries would lessen it.
+// refine doubles each sample whose error matters for the minutes of the year, if more tries would lessen it. The errors
+// add up as squares, so one below half of the largest hardly does.
 func (l *Lab) refine(all []*role, assumed []Assumption) (added []*outcome) {
 	const leastError, leastShare = 60.0, 0.15 // seconds in a year, and of all of them
 	var total float64
@@ -215,9 +216,13 @@ func (l *Lab) refine(all []*role, assumed []Assumption) (added []*outcome) {
 			}
 		}
 	}
+	matters := max(leastError, leastShare*total)
+	for _, e := range errorOf {
+		matters = max(matters, e/2)
+	}
 	for _, x := range all {
 		for _, s := range x.samples {
-			if errorOf[s] > max(leastError, leastShare*total) && s.mayDouble() {
+			if errorOf[s] > matters && s.mayDouble() {
 				added = append(added, s.draw(x, len(s.tries))...)
 			}
 		}
