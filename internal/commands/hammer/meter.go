@@ -39,9 +39,10 @@ type meter struct {
 	waves        int
 	share        float64 // as shown last, at the time filled
 	filled       time.Time
-	step         string // after the rounds
-	lines        int    // on the terminal now
-	invites      bool   // see invite
+	step         string        // after the rounds
+	later        time.Duration // of the steps after that one
+	lines        int           // on the terminal now
+	invites      bool          // see invite
 }
 
 func startMeter(interrupt <-chan struct{}, r *tally.Result, e estimate, to io.Writer, columns int) *meter {
@@ -110,16 +111,24 @@ func (m *meter) followYear(lock string, done, guessed time.Duration) {
 	if !m.estimate.isGuessed {
 		m.estimate = estimate{isGuessed: true, began: now, moved: now}
 	}
-	m.step, m.estimate.planned = "Simulating the annual estimate of "+lock+".", guessed
+	m.step = "Simulating the annual estimate of " + lock + "."
+	m.estimate.planned, m.estimate.after = guessed, m.later
 	m.estimate.advance(done, now)
 }
 
-// followWait shows a step that takes about a given time. after is that of the later steps.
-func (m *meter) followWait(step string, length, after time.Duration) {
+// expectLater sets the time of the work that comes after the next steps.
+func (m *meter) expectLater(length time.Duration) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.later = length
+}
+
+// followWait shows a step that takes about a given time.
+func (m *meter) followWait(step string, length time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.share = 0 // an earlier step may have taken itself for the last
-	m.step, m.estimate = step, estimate{planned: length, after: after, isWaiting: true, began: time.Now()}
+	m.step, m.estimate = step, estimate{planned: length, after: m.later, isWaiting: true, began: time.Now()}
 }
 
 // progress takes the slowest run of a round. If its runs follow each other, it takes their mean.

@@ -8,9 +8,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/answer"
 	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -100,6 +104,28 @@ func TestALogCorrectsItsEstimate(t *testing.T) {
 		const fault = " Fault: the holder is paused.\n"
 		if want := "30 % done, about 70 s left." + fault + "41 % done, about 85 s left." + fault + "42 % done, about 2 min left." + fault; log.String() != want {
 			t.Errorf("got\n%s\nexpected\n%s", &log, want)
+		}
+	})
+}
+
+func TestTheTimeLeftIncludesTheRunsWithClientSettings(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := withYear(t, options(0, "", "redis-py@5.2.1:nodes=managed"))
+		o.World = scenario.Local
+		c := planned(t, o)
+		running := c.running(t, runner.Batch{})
+		plain := []*yearLock{c.yearLockOf(c.locks[0], c.locks[0].Text)}
+		if more := running.expectedCures(plain); more != 0 {
+			t.Errorf("a client without an outage adds %s", more)
+		}
+		c.result.Rows[0].Trials = []tally.Trials{{Trial: tally.Trial{Kind: catalogue.Demoted.Name, Outcome: trial.Stuck, Work: trial.Stuck}}}
+		m := running.meter
+		m.expectLater(running.expectedCures(plain))
+		m.followYear("it", time.Second, time.Second)
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		if left := m.progress().Left; left < c.expectedRealYear() {
+			t.Errorf("%s are left, but the runs with client settings take %s", left, c.expectedRealYear())
 		}
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/trial"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/hammer/year"
@@ -65,7 +66,7 @@ func (t *test) measureOnServers(ctx context.Context, labs []*year.Lab, cols []*y
 }
 
 func (t *test) playOnServers(ctx context.Context, runs []year.Playable) {
-	t.meter.followWait("Measuring the cost of each fault for the annual estimate, in "+plural.Count(len(runs), "run")+".", t.timeOf(runs), 0)
+	t.meter.followWait("Measuring the cost of each fault for the annual estimate, in "+plural.Count(len(runs), "run")+".", t.timeOf(runs))
 	_ = onAllProcessors(ctx, t.runsAtOnce(year.RealWorkers, inYear), runs, func(r year.Playable) error {
 		r.Play() // a failed run takes only the year of its own lock
 		return nil
@@ -141,6 +142,19 @@ func (p *Plan) expectedRealYear() time.Duration {
 		}
 	}
 	return p.timeOf(runs)
+}
+
+// expectedCures returns the time of the runs with client settings. A client that has stayed away in the table is likely to get them.
+func (t *test) expectedCures(plain []*yearLock) time.Duration {
+	var runs []year.Playable
+	for _, x := range plain {
+		work := t.counted(x.of).Trials().WorstWork()
+		stayedAway := (work == trial.Down || work == trial.Stuck) && catalogue.Recommended(x.of.Column) != ""
+		if stayedAway && x.Unmeasured == "" && !x.lab.Scenario.RunsOn(scenario.Simulation) {
+			runs = append(runs, t.realPlan(x.lab).All()...)
+		}
+	}
+	return t.timeOf(runs)
 }
 
 // timeForSlowClient returns what a client adds that does not recover by itself. The table and the estimate each wait for

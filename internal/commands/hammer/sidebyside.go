@@ -70,7 +70,8 @@ func (m *scripted) playSideBySide(ctx context.Context, t *test) error {
 	}
 	batch := t.batch
 	batch.Jobs, batch.Gate = m.runsAtOnce(m.settings.Workers, inTable), m.gate()
-	t.meter.followWait(fmt.Sprintf("Running %d trials in parallel.", len(jobs)), length, m.expectedYear())
+	t.meter.expectLater(m.expectedYear())
+	t.meter.followWait(fmt.Sprintf("Running %d trials in parallel.", len(jobs)), length)
 	return t.runAndCount(ctx, batch, jobs)
 }
 func (p *Plan) isSideBySide() bool { return p.settings.SideBySide > 0 }

@@ -141,7 +141,9 @@ func (t *test) measureYear(ctx context.Context) error {
 		}
 	}
 	p.guessed = t.expectedSimulations()
+	t.meter.expectLater(t.expectedCures(plain))
 	t.measureAll(ctx, plain)
+	t.meter.expectLater(0)
 	for _, x := range plain {
 		cured = append(cured, t.curesOf(x)...)
 	}
