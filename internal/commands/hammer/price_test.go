@@ -147,3 +147,17 @@ func TestASnippetCountsAsTestedOnlyIfItsRowHadIt(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAViolationGetsTheFootnoteOnBareMajorities(t *testing.T) {
+	c := saved(t)
+	for _, row := range c.result.Lock("Redlock (5)").Rows {
+		for i := range row.Trials {
+			if x := &row.Trials[i]; x.Outcome == trial.Broke && strings.HasPrefix(x.Kind, "minority-") {
+				x.Outcome, x.Work = trial.Back, trial.Back
+			}
+		}
+	}
+	if text := inTerminal(t, c); strings.Contains(text, "Violated only if the holder") || !strings.Contains(text, "Seen only if a minority") {
+		t.Errorf("expected the footnote of an outage:\n%s", text)
+	}
+}

@@ -102,7 +102,11 @@ func shortenQueue(s *tally.Settings, downAfter time.Duration) {
 
 // shortened leaves a job the time that the default one has.
 func shortened(work time.Duration, share float64) time.Duration {
-	return max(min(work, 50*time.Millisecond), time.Duration(share*float64(work)).Round(time.Millisecond))
+	short, unit := time.Duration(share*float64(work)), time.Millisecond
+	if short >= time.Second {
+		unit = 100 * time.Millisecond
+	}
+	return max(min(work, 50*time.Millisecond), short.Round(unit))
 }
 
 func refuseLongTimes(s tally.Settings, work string) error {

@@ -80,10 +80,10 @@ func (t table) conditionsOf(l *tally.Lock, k *catalogue.Fault, tries tally.Cell)
 		all = append(all, "Redis refused writes. To let it evict, add :maxmemory=1gb:maxmemory-policy=allkeys-lru to the lock.")
 	case k == catalogue.LaggingCrash && tries[0].Outcome == trial.Down && tries[0].Saw == "":
 		all = append(all, "Jobs were late until the replicas had caught up.")
-	case k.Of != nil && k.Of.WithBareMajority() == k && l.Voters > 0:
+	case broke && k.Of != nil && k.Of.WithBareMajority() == k && l.Voters > 0:
 		all = append(all, fmt.Sprintf("Violated only if the holder has the lock on just %s of the %s servers.", inWords(l.Voters/2+1), inWords(l.Voters)))
 	case k.Of != nil && k.Of.WithBareMajority() == k:
-		all = append(all, "Seen only if a minority of the servers is also unreachable.")
+		all = append(all, "Seen only if a minority of the servers was unreachable just before.")
 	case l.SparesSentinel && l.HasOwnTimeouts && tries[0].Outcome == trial.Back && (k == catalogue.Crash || k == catalogue.ServerPause):
 		all = append(all, "A worker that was connected to the Sentinel on that machine is down for minutes.")
 	case l.Wait == tally.ForEachServer && (k.Silences && tries[0].Outcome == trial.Down || broke && k == catalogue.LateCommand):

@@ -388,7 +388,7 @@ func yearTimeouts(y *year.Year) string {
 	return "Simulated, but " + plural.List(real, "and") + " on real servers: " + terms + "."
 }
 
-// yearLoad names the load and the clients.
+// yearLoad tells a reviewer which load and clients the estimate is for, and which assumptions the user has replaced.
 func yearLoad(y *year.Year) string {
 	var clients []string
 	isSimulated := false
@@ -411,7 +411,31 @@ func yearLoad(y *year.Year) string {
 	if clients != nil {
 		words += ", with " + plural.List(clients, "and")
 	}
-	return words + "."
+	return joined(words+".", jobAndLease(y), usersAssumptions(y))
+}
+
+func jobAndLease(y *year.Year) string {
+	work := duration.Exact((y.LeastWork + y.MostWork) / 2)
+	switch {
+	case y.Work != nil:
+		work = y.Work.Text
+	case y.MostWork == 0: // early releases did not save it
+		return ""
+	}
+	return fmt.Sprintf("The job length is %s, and the lease %s.", work, duration.Exact(y.TTL))
+}
+
+func usersAssumptions(y *year.Year) string {
+	var given []string
+	for _, a := range y.Assumed {
+		if a.IsUsers {
+			given = append(given, a.Flag(3))
+		}
+	}
+	if given == nil {
+		return ""
+	}
+	return "Your assumptions: " + plural.List(given, "and") + "."
 }
 
 // jobRate takes the shortest period that has at least one job.

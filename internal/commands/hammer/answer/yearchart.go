@@ -10,7 +10,6 @@ import (
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
-	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
 
@@ -43,7 +42,7 @@ func (t table) yearChart() []document.Block {
 		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track">%s</span><span class="minutes"><b>%s</b> <small>%s</small></span><span><b>%s</b></span></div>`,
 			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), bar, minutes, verdict, violationsOf(y, col))
 	}
-	caption := joined(yourSystem(y), basisOf(y))
+	caption := joined(yearLoad(y), basisOf(y))
 	if other := downAfters(t.r, y.DownAfter); other != nil && y.DownAfter > 0 {
 		caption += " The estimate uses Sentinel's default down-after time, and the table of faults a shorter one (" + plural.List(other, "or") + "). --down-after sets both."
 	}
@@ -54,25 +53,6 @@ func (t table) yearChart() []document.Block {
 		caption += " Downtime in minutes with the client settings of " + column.Manual + ": " + plural.List(withSettings, "and") + "."
 	}
 	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
-}
-
-// yourSystem tells a reviewer which workload the chart is for, and which assumptions the user has replaced.
-func yourSystem(y *year.Year) string {
-	work := duration.Exact((y.LeastWork + y.MostWork) / 2)
-	if y.Work != nil {
-		work = y.Work.Text
-	}
-	words := fmt.Sprintf("For %s, a job length of %s and a lease of %s.", jobRate(y.Jobs), work, duration.Exact(y.TTL))
-	var given []string
-	for _, a := range y.Assumed {
-		if a.IsUsers {
-			given = append(given, a.Flag(3))
-		}
-	}
-	if given != nil {
-		words += " Your assumptions: " + plural.List(given, "and") + "."
-	}
-	return words
 }
 
 func (t table) yearVerdict(col year.Column) (tone document.Tone, minutes, verdict string) {
