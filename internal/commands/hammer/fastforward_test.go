@@ -3,16 +3,20 @@ package hammer
 import (
 	"fmt"
 	"io"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
+	"lockchaos/checker"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/cluster/sim/vtime"
 	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -134,5 +138,36 @@ func TestAFastForwardRepeats(t *testing.T) {
 	b, second := tableAt(t, o, true)
 	if first != second || a.Rows[0].Worked != b.Rows[0].Worked {
 		t.Errorf("%d attempts in %s, and then %d in %s", first, a.Rows[0].Worked, second, b.Rows[0].Worked)
+	}
+}
+
+// Each cost is the mean of the same faults at the same moments, so only the traffic that is left out can change it.
+func TestFastForwardKeepsTheEstimate(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	for _, lock := range []string{"sentinel", "sentinel:read_timeout=1s", "redlock:hardened", "single:watchdog=true"} {
+		t.Run(lock, func(t *testing.T) {
+			o := withYear(t, options(0, "", lock), only("deaths=2/year", "cuts=2/year", "hangs=2/year", "jobs=3/min")...)
+			o.TTL, o.Work = 30*time.Second, "12s"
+			c := planned(t, o)
+			var columns [2]year.Column
+			for i := range columns {
+				lab, err := c.labOf(lock)
+				if err != nil {
+					t.Fatal(err)
+				}
+				lab.Run = func(s *scenario.Scenario, seed int64, pilot runner.Pilot, load checker.Load) (*checker.Measurement, error) {
+					s.Workload.FastForward = i == 0
+					return c.year.simulate(s, seed, pilot, load)
+				}
+				columns[i].Machines = lab.Lock.Machines
+				if err := lab.Measure(&columns[i], c.year.Assumed, func(n int, do func(int) error) error { return eachNumber(t.Context(), 2, n, do) }); err != nil {
+					t.Fatal(err)
+				}
+			}
+			fast, full := c.year.Minutes(columns[0]), c.year.Minutes(columns[1])
+			if t.Logf("%.2f minutes, and %.2f at the full pace", fast, full); math.Abs(fast-full) > max(full/10, 0.2) {
+				t.Fail()
+			}
+		})
 	}
 }
