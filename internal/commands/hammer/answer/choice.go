@@ -28,6 +28,15 @@ func percentOf(budget time.Duration) string {
 	return strconv.FormatFloat(math.Round((100-percent)*scale)/scale, 'f', -1, 64) + " %"
 }
 
+// goalOf words the budget as the user will know it: as a share if that is round, and otherwise in minutes.
+func goalOf(y *year.Year) string {
+	share := y.Budget.Seconds() / year.Length.Seconds()
+	if math.Abs(numberIn(withDigits(share, 2))-share) > share*1e-4 {
+		return "the budget of " + budgetOf(y) + " minutes"
+	}
+	return percentOf(y.Budget)
+}
+
 // onExpiries comes first if job overruns or worker pauses cause most violations. It follows from the user's numbers
 // alone, so it also holds after an inconclusive test.
 func (t table) onExpiries() string {
@@ -126,7 +135,7 @@ func (t table) choice() (words, more string) {
 		return "", ""
 	}
 	const label = "Availability:"
-	goal, among := percentOf(y.Budget), ""
+	goal, among := goalOf(y), ""
 	if names := namesOf(y.Columns, func(col year.Column) bool { return !isCured(col) && withCure(y, col).IsSuspect }); names != nil {
 		among = "The comparison leaves out " + plural.List(names, "and") + ", because of the problems above."
 	}
@@ -138,8 +147,11 @@ func (t table) choice() (words, more string) {
 	}
 	if y.Take == "" {
 		best := nearestToBudget(y)
-		return joined(label, fmt.Sprintf("%s %s, which allows %s minutes of downtime a year. The set-up with the least downtime is %s, with %s minutes.",
-			noneMeets(y), goal, budgetOf(y), withZones(y, best), minutesOf(y, best)), t.price(best), among, onOtherBudget(y)), onOtherAssumption(y)
+		if goal == percentOf(y.Budget) {
+			goal += ", which allows " + budgetOf(y) + " minutes of downtime a year"
+		}
+		return joined(label, fmt.Sprintf("%s %s. The set-up with the least downtime is %s, with %s minutes.",
+			noneMeets(y), goal, withZones(y, best), minutesOf(y, best)), t.price(best), among, onOtherBudget(y)), onOtherAssumption(y)
 	}
 	taken, rank := y.Find(y.Take), "is the smallest set-up that meets"
 	switch {
@@ -244,9 +256,9 @@ func (t table) othersThatFit(taken, goal string) string {
 		switch cured := withCure(y, col); {
 		case isCured(col), col.Name == taken, cured.Name == taken:
 		case t.fits(col):
-			names = append(names, col.Name)
+			names = append(names, withZones(y, col))
 		case t.fits(cured) && y.Helps(cured):
-			names = append(names, cured.Name)
+			names = append(names, withZones(y, cured))
 		}
 	}
 	switch len(names) {
@@ -289,7 +301,7 @@ func (t table) yearHeadline() string {
 	if y == nil || len(y.Candidates()) == 0 {
 		return ""
 	}
-	goal := percentOf(y.Budget)
+	goal := goalOf(y)
 	switch e, taken := y.Dominant(), y.Find(y.Take); {
 	case e != nil:
 		return fmt.Sprintf("%s cause %s a year, whichever servers you choose", causesOf(*e), violationCount(rough(e.Total().Mean)))
@@ -300,15 +312,19 @@ func (t table) yearHeadline() string {
 	case violationsOf(y, taken) == notMeasured:
 		return withZones(y, taken) + " meets " + goal
 	default:
-		return fmt.Sprintf("%s meets %s, with %s a year", withZones(y, taken), goal, violationCount(violationsOf(y, taken)))
+		words := fmt.Sprintf("%s meets %s, with %s a year", withZones(y, taken), goal, violationCount(violationsOf(y, taken)))
+		if y.ExpiryOf(taken).Pauses == nil {
+			words += ", excluding pauses"
+		}
+		return words
 	}
 }
 
-func then(take string) string {
+func then(y *year.Year, take string) string {
 	if take == "" {
 		return "no set-up fits the budget"
 	}
-	return "use " + take
+	return "use " + withZones(y, y.Find(take))
 }
 
 // onOtherBudget names the nearest budget that changes the choice.
@@ -317,9 +333,11 @@ func onOtherBudget(y *year.Year) string {
 	case b == nil:
 		return ""
 	case b.Take == "":
-		return "No set-up meets " + percentOf(b.Budget) + "."
+		other := *y
+		other.Budget = b.Budget
+		return noneMeets(&other) + " " + percentOf(b.Budget) + "."
 	default:
-		return "For " + percentOf(b.Budget) + " uptime, " + then(b.Take) + "."
+		return "For " + percentOf(b.Budget) + " uptime, " + then(y, b.Take) + "."
 	}
 }
 
@@ -328,7 +346,7 @@ func onOtherAssumption(y *year.Year) string {
 	if y.Nearest == nil {
 		return "No single assumption changes the choice."
 	}
-	return "The choice depends most on --assume " + y.Nearest.Fault + ": if " + condition(y.Nearest) + ", " + then(y.Nearest.Take) + "."
+	return "The choice depends most on --assume " + y.Nearest.Fault + ": if " + condition(y.Nearest) + ", " + then(y, y.Nearest.Take) + "."
 }
 
 // span rounds a time for a sentence, as in "4.5 min" or "25 min".

@@ -55,6 +55,9 @@ func (t table) tries() []document.Block {
 				return cell{Text: notApplicable}
 			}
 			tries := l.Cell(k).Where(func(x tally.Trial) bool { return x.SeeksTwoHolders() && x.Outcome != trial.Untested })
+			if len(tries) == 0 {
+				return cell{Text: "no such trial"}
+			}
 			return cell{Text: fmt.Sprintf("%d of %d", tries.With(trial.Broke).N(), tries.N())}
 		}))
 	}

@@ -140,7 +140,7 @@ func (t table) footnotes() (lines []string) {
 	if note := t.mode().remarks().footnote; note != "" {
 		lines = append(lines, note)
 	}
-	return slices.Concat(lines, t.clients(), t.byValue(changedDefaults))
+	return slices.Concat(lines, onGuardsSideBySide(t.r), t.clients(), t.byValue(changedDefaults))
 }
 
 // outageInCell has two digits, so that three locks with footnotes fit into 80 columns.

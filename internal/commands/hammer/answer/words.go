@@ -202,7 +202,7 @@ func notes(r *tally.Result) (all []string) {
 	if locks := locksOf(r, r.IsThrottled); locks != nil && r.Staging != nil {
 		all = append(all, "chaos kept the workers below --rate, which is "+plural.Either(r.Staging.Rate, "attempt", "attempts")+" a second.")
 	} else if r.Settings.SideBySide > 0 {
-		all = append(all, sideBySide(r))
+		all = append(all, "The lease is long, so the trials ran in parallel, each on its own servers. For more trials, pass --for.")
 	} else if locks != nil {
 		all = append(all, "With "+plural.List(locks, "and")+", chaos slowed the workers down, to keep the history small enough.")
 	}
@@ -224,13 +224,13 @@ func notes(r *tally.Result) (all []string) {
 	return all
 }
 
-// sideBySide says what a long lease has left out.
-func sideBySide(r *tally.Result) string {
-	words := "The lease is long, so the trials ran in parallel, each on its own servers."
-	if len(r.Rows) > len(r.Locks()) && len(r.Settings.Faults) > 1 && slices.Contains(r.Settings.Faults, catalogue.Pause.Name) {
-		words += " The guards were tested only against a paused holder."
+// onGuardsSideBySide says what a long lease has left out of the rows of the guards, or returns nil.
+func onGuardsSideBySide(r *tally.Result) []string {
+	s := r.Settings
+	if s.SideBySide == 0 || len(r.Rows) == len(r.Locks()) || len(s.Faults) < 2 || !slices.Contains(s.Faults, catalogue.Pause.Name) {
+		return nil
 	}
-	return words + " For more trials, pass --for."
+	return []string{"The guards were tested only against a paused holder."}
 }
 
 func skipsNamedFault(r *tally.Result) bool {

@@ -323,6 +323,11 @@ func onStandIns(y *year.Year) (words string) {
 		s := y.Columns[i].Shortened
 		words = fmt.Sprintf("To save time, the client's recovery was measured with a lease of %s and jobs of %s. The effect of your own lease and job length is calculated.", duration.Exact(s.TTL), span(s.Work))
 	}
+	return joined(words, onBorrowedViolations(y))
+}
+
+// onBorrowedViolations says where a lock on real servers gets those by server faults.
+func onBorrowedViolations(y *year.Year) (words string) {
 	for _, from := range []struct {
 		source year.Source
 		words  string
@@ -411,7 +416,15 @@ func yearLoad(y *year.Year) string {
 	if clients != nil {
 		words += ", with " + plural.List(clients, "and")
 	}
-	return joined(words+".", jobAndLease(y), usersAssumptions(y))
+	return joined(words+".", jobAndLease(y), onWatchdogs(y), usersAssumptions(y))
+}
+
+func onWatchdogs(y *year.Year) string {
+	names := namesOf(y.Columns, func(col year.Column) bool { return col.Renews && !col.HasNoLease && !isCured(col) })
+	if names == nil {
+		return ""
+	}
+	return "With " + plural.List(names, "and") + ", a watchdog renews the lease."
 }
 
 func jobAndLease(y *year.Year) string {

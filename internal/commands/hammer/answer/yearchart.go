@@ -30,7 +30,8 @@ func (t table) yearChart() []document.Block {
 		percent(y.Budget.Minutes()), budgetOf(y))
 	var withSettings []string
 	for i, col := range y.Columns {
-		if i > 0 && isCured(col) && t.fits(col) == t.fits(y.Columns[i-1]) { // the settings decide nothing
+		helpsUsersClient := col.IsReal && y.Helps(col)
+		if i > 0 && isCured(col) && t.fits(col) == t.fits(y.Columns[i-1]) && !helpsUsersClient { // the settings decide nothing
 			withSettings = append(withSettings, y.Columns[i-1].Name+" "+minutesOf(y, col))
 			continue
 		}
@@ -42,7 +43,7 @@ func (t table) yearChart() []document.Block {
 		chart += fmt.Sprintf(`<div class="is-%s"><span><b>%s</b> <small>%s</small></span><span class="track">%s</span><span class="minutes"><b>%s</b> <small>%s</small></span><span><b>%s</b></span></div>`,
 			tone, html.EscapeString(clean.Line(col.Name, longestError)), plural.Count(col.Machines, "machine"), bar, minutes, verdict, violationsOf(y, col))
 	}
-	caption := joined(yearLoad(y), basisOf(y))
+	caption := joined(yearLoad(y), basisOf(y), onBorrowedViolations(y))
 	if other := downAfters(t.r, y.DownAfter); other != nil && y.DownAfter > 0 {
 		caption += " The estimate uses Sentinel's default down-after time, and the table of faults a shorter one (" + plural.List(other, "or") + "). --down-after sets both."
 	}

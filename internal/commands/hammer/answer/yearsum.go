@@ -3,6 +3,7 @@ package answer
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/report/document"
@@ -50,20 +51,21 @@ func (t table) yearSum() []document.Block {
 	for _, a := range faults {
 		labels = append(labels, withLength(a))
 	}
-	each := func(corner string, product func(faults float64, c year.Cost) string, total func(year.Column) string) document.Block {
+	each := func(corner string, product func(faults float64, c year.Cost, length time.Duration) string, total func(year.Column) string) document.Block {
 		return yearGrid(y.Columns, corner, append(slices.Clip(labels), "sum"), func(row int, col year.Column) document.Cell {
 			if row == len(faults) {
 				return document.Cell{Text: total(col)}
 			}
 			a, cost := faults[row], col.Cost(faults[row].Fault)
-			if cost == nil || product(1, *cost) == "" {
+			if cost == nil || product(1, *cost, a.Length) == "" {
 				return countCell(nil, notMeasured)
 			}
-			return document.Cell{Text: fmt.Sprintf("%s × %d × %s", rough(a.Rate), cost.Times, product(a.Rate*float64(cost.Times), *cost))}
+			return document.Cell{Text: fmt.Sprintf("%s × %d × %s", rough(a.Rate), cost.Times, product(a.Rate*float64(cost.Times), *cost, a.Length))}
 		})
 	}
 	const (
-		how     = "Each cell reads: assumed faults per year × machines or zones × measured cost of one fault = cost per year."
+		how     = "Each cell reads: assumed faults per year × machines or zones × mean cost of one fault = cost per year. " +
+			"That mean is over all machines, so it includes replicas whose faults cost nothing, and the recovery after the repair. All figures are rounded."
 		meaning = `Downtime is the time during which a new job would start over a second late, averaged over the workers. "Below" marks an upper bound for an event that the test saw rarely or never.`
 	)
 	return slices.Concat(
@@ -75,24 +77,28 @@ func (t table) yearSum() []document.Block {
 	)
 }
 
-func downtimeProduct(faults float64, c year.Cost) string {
+func downtimeProduct(faults float64, c year.Cost, length time.Duration) string {
 	if c.IsEndless {
 		return neverRecovers
 	}
 	if c.Without == 0 {
 		return "none seen"
 	}
-	return rough(c.Without) + " s = " + amount(year.Estimate{Mean: faults * c.Without / 60})
+	seconds, minutes := rough(c.Without), amount(year.Estimate{Mean: faults * c.Without / 60})
+	if least := c.LeastAt(length); c.IsRange && rough(least) != seconds {
+		return fmt.Sprintf("%s to %s s = %s to %s", rough(least), seconds, rough(faults*least/60), minutes)
+	}
+	return seconds + " s = " + minutes
 }
 
-func violationProduct(faults float64, c year.Cost) string {
+func violationProduct(faults float64, c year.Cost, _ time.Duration) string {
 	switch e := c.TwoHolders; {
 	case e == nil:
 		return ""
 	case e.Mean == 0:
 		return "none seen"
 	default:
-		return rough(e.Mean) + " = " + rough(faults*e.Mean)
+		return withDigits(e.Mean, 2) + " = " + rough(faults*e.Mean)
 	}
 }
 

@@ -320,5 +320,5 @@ func ReadBudget(text string) (time.Duration, error) {
 	if d, err := duration.Parse(strings.TrimSpace(length)); err == nil && periods*float64(d) <= float64(Length/2) {
 		return time.Duration(periods * float64(d)).Round(time.Millisecond), nil
 	}
-	return 0, input.BadValue("budget", "%q: expected 50%% to 100%%, as in 99.99%%, or a downtime, as in 30m for a year or 5m/month", text)
+	return 0, input.BadValue("budget", "%q: expected 50%% to 100%% with a %% sign, as in 99.99%%, or a downtime, as in 30m for a year or 5m/month", text)
 }

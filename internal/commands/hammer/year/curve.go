@@ -33,6 +33,14 @@ func along(curve []Point, slope float64, length time.Duration) float64 {
 // at returns the seconds of outage for a fault of any length.
 func (c Cost) at(length time.Duration) float64 { return along(c.Curve, c.Slope, length) }
 
+// LeastAt returns the lower end of a cost that is a range, in which the worker is back just after its run has ended.
+func (c Cost) LeastAt(length time.Duration) float64 {
+	if c.IsRange {
+		return along(c.Curve, 0, length)
+	}
+	return c.at(length)
+}
+
 // errorAt returns how far the true cost may lie below and above that.
 func (c Cost) errorAt(length time.Duration) (below, above float64) {
 	if len(c.Least) == 0 || len(c.Most) == 0 {

@@ -229,10 +229,7 @@ func (y *Year) without(col Column) Estimate {
 	for _, c := range col.Costs {
 		a := y.AssumptionOf(c.Fault)
 		most += a.Rate * float64(c.Times) * c.at(a.Length) / 60
-		if c.IsRange {
-			c.Slope = 0
-		}
-		least += a.Rate * float64(c.Times) * c.at(a.Length) / 60
+		least += a.Rate * float64(c.Times) * c.LeastAt(a.Length) / 60
 	}
 	overlap := y.overlap(col)
 	if y.NeverRecovers(col) {

@@ -1,0 +1,75 @@
+package hammer
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/internal/commands/hammer/year"
+)
+
+// This file checks what a reviewer reads on the first screen of the page, and in its sum.
+
+func revised(t *testing.T, change func(*year.Year)) *hammered {
+	t.Helper()
+	c := saved(t)
+	change(c.result.Year)
+	if err := c.result.Decide(); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestEachAdvisedSetUpHasItsZones(t *testing.T) {
+	c := revised(t, func(y *year.Year) { y.Budget = 100 * time.Minute })
+	page := plainWords(t, c, "html")
+	for _, words := range []string{"uptime, use Sentinel across three zones.", "Sentinel across three zones and Redlock (5) with our redsync wrapper across three zones meet", "or more, use Sentinel across three zones."} {
+		if !strings.Contains(page, words) {
+			t.Errorf("the page lacks %q:\n%.2500s", words, page)
+		}
+	}
+}
+
+func TestABudgetInMinutesIsNoLongPercentage(t *testing.T) {
+	for budget, want := range map[time.Duration]string{
+		120 * time.Minute: "one Redis is the smallest set-up that meets the budget of 120 minutes.",
+		time.Second * 6:   "the budget of 0.1 minutes. The set-up with the least downtime",
+		year.Length / 200: "one Redis is the smallest set-up that meets 99.5 %.",
+	} {
+		expectInEachFormat(t, revised(t, func(y *year.Year) { y.Budget = budget }), want)
+	}
+}
+
+func TestTheFirstScreenSaysWhatTheViolationsRestOn(t *testing.T) {
+	c := revised(t, func(y *year.Year) {
+		for i := range y.Columns[:3] {
+			y.Columns[i].IsReal, y.Columns[i].ViolationsFrom, y.Columns[i].Renews = true, year.BySimulation, true
+		}
+	})
+	opening, _, _ := strings.Cut(plainWords(t, c, "html"), "How the annual estimate adds up")
+	for _, words := range []string{
+		"with 1.4 violations a year, excluding pauses", "come from the simulation of a built-in lock", "With one Redis and Sentinel, a watchdog renews the lease.",
+		"Sentinel with client settings 3 machines 2.9 min",
+	} {
+		if !strings.Contains(opening, words) {
+			t.Errorf("the first screen lacks %q:\n%s", words, opening)
+		}
+	}
+}
+
+func TestTheSumOfARangeHasBothEndsOfEachPart(t *testing.T) {
+	c := revised(t, func(y *year.Year) {
+		*y.Columns[1].Cost(year.Death.Name) = year.Cost{
+			Fault: year.Death.Name, Times: 3, Curve: []year.Point{{Length: 5 * time.Minute, Seconds: 100}}, Slope: 0.5, IsRange: true, TwoHolders: &year.Estimate{Mean: 0.0126},
+		}
+	})
+	page := plainWords(t, c, "html")
+	for _, words := range []string{"2 × 3 × 100 to 400 s = 10 to 40", "2 × 3 × 0.013 = 0.08"} {
+		if !strings.Contains(page, words) {
+			t.Errorf("the sum lacks %q", words)
+		}
+	}
+	if strings.Contains(page, " 0 of 0") {
+		t.Error("a fault that looks for no second holder has a count")
+	}
+}
