@@ -24,9 +24,10 @@ func (s *Server) blame(e *history.Event, can func(*request) bool) {
 		}
 		e.Change.How = history.ChangeDelete
 	}
+	// Of several requests, each may still make a later change. Marking all would leave that change to another host.
+	best[0].blamed = best[0].blamed || len(best) == 1
 	var hosts []string
 	for _, r := range best {
-		r.blamed = true
 		if !slices.Contains(hosts, r.client.host) {
 			hosts = append(hosts, r.client.host)
 		}

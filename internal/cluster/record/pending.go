@@ -9,10 +9,11 @@ const (
 	// settleWait is the time limit for a change that a reply reports, but that has not arrived yet.
 	// Until then, the host does not get the reply. A busy machine sometimes needs more than 50 ms.
 	settleWait = 500 * time.Millisecond
-	// leaveWait is the time limit of Settle after a client has disconnected. It should be longer
-	// than any fault, because a paused server runs the client's last requests only after it is
-	// resumed.
+	// leaveWait is the time limit of one Settle after a client has disconnected.
 	leaveWait = time.Minute
+	// longestPause should be longer than any fault, because a paused server runs the client's last requests only after
+	// it is resumed.
+	longestPause = 15 * time.Minute
 )
 
 // add stores a request that was read from a host.
@@ -134,13 +135,27 @@ func (s *Server) leave(c *Client) {
 		r.abandoned = r.abandoned || r.client == c
 	}
 	s.leaving.Go(func() {
-		s.observer.Settle(leaveWait)
+		s.awaitServer()
 		s.observer.Settle(leaveWait) // the server may have answered the first Settle just before it ran the last requests
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.forget(func(r *request) bool { return r.client == c })
 		s.turn.pass(c)
 	})
+}
+
+// awaitServer waits until the server has answered or ended. It waits in steps, so that Close need not wait as long.
+func (s *Server) awaitServer() {
+	for range longestPause / leaveWait {
+		began := time.Now()
+		s.observer.Settle(leaveWait)
+		s.mu.Lock()
+		isClosed := s.closed
+		s.mu.Unlock()
+		if isClosed || time.Since(began) < leaveWait {
+			return
+		}
+	}
 }
 
 // Close waits until all changes are recorded. The server must have ended.

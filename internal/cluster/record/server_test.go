@@ -82,6 +82,13 @@ func TestBlame(t *testing.T) {
 			w2 < $-1
 			w1 > EVAL redis.call("pexpire",KEYS[1],300) 1 L a
 			w1 < :250`, "set b; extend b by w2"},
+		{"after a long hang, a second request of the owner explains a second change", `
+			w1 > EVAL redis.call("hincrby",KEYS[1],ARGV[1],1);redis.call("pexpire",KEYS[1],300) 1 L a
+			w1 > EVAL redis.call("hincrby",KEYS[1],ARGV[1],1);redis.call("pexpire",KEYS[1],300) 1 L a
+			w2 > EVAL redis.call("hincrby",KEYS[1],ARGV[1],1);redis.call("pexpire",KEYS[1],300) 1 L b
+			! HINCRBY L a 1
+			! PEXPIREAT L 400
+			read`, "set a by w1; extend a maybe by w1, w2"},
 		{"the value shows which host set it", `
 			w1 > SET L a NX PX 300
 			w2 > SET L b NX PX 300
@@ -645,4 +652,38 @@ func testDeliverAfterClose(t *testing.T) {
 		}
 		c.Deliver(int(c.read))
 	}
+}
+
+// pausedStream answers no Settle until the server is resumed.
+type pausedStream struct {
+	stream
+	resumed chan struct{}
+}
+
+func (p *pausedStream) Settle(wait time.Duration) {
+	select {
+	case <-p.resumed:
+		p.stream.Settle(wait)
+	case <-time.After(wait):
+	}
+}
+
+func TestAServerThatHangsForMinutesStillRunsTheRequestOfAClientThatLeft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kept, o := new(history.History), &pausedStream{resumed: make(chan struct{})}
+		o.server = NewServer(Target{Rec: history.NewMemory(kept, history.Header{}), Key: "L", Scripts: new(Scripts), Clock: time.Now}, o)
+		c := o.server.Connect("w1", "w1")
+		c.Read(resp.Encode("SET", "L", "a", "NX"))
+		c.Turn()
+		c.Deliver(int(c.read))
+		o.unsent = string(resp.Encode("SET", "L", "a"))
+		c.Close()
+		time.Sleep(5*time.Minute + time.Second)
+		close(o.resumed)
+		synctest.Wait()
+		o.server.Close()
+		if len(kept.Events) != 1 || kept.Events[0].Host != "w1" {
+			t.Errorf("expected that w1 has set the lock, got %+v", kept.Events)
+		}
+	})
 }
