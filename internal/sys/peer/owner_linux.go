@@ -3,7 +3,9 @@ package peer
 import (
 	"encoding/binary"
 	"errors"
+	"net"
 	"net/netip"
+	"sync"
 
 	"golang.org/x/sys/unix"
 )
@@ -25,10 +27,29 @@ func ownedBy(uid int, client, server netip.AddrPort) (bool, error) {
 	return (s.uid != 0 || s.inode != 0) && s.uid == uint64(uid), err
 }
 
+// endOf believes a kernel that knows no such connection. A client may have given up hundreds of them, and a search of
+// /proc for each would take a busy machine most of a minute.
 func endOf(client, server netip.AddrPort) (End, error) {
-	s, err := find(client, server)
+	s, err := askKernel(client, server)
+	if err != nil && hasSockDiag() {
+		return End{}, nil
+	}
+	if err != nil {
+		s, err = readTables(client, server)
+	}
 	return End{IsOpen: s.inode != 0, Unacknowledged: int(s.unacknowledged)}, err
 }
+
+// hasSockDiag asks for a socket that exists, because a kernel without sock_diag for TCP knows no connection either.
+var hasSockDiag = sync.OnceValue(func() bool {
+	l, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		return false
+	}
+	defer l.Close()
+	_, err = askKernel(endpoint(l.Addr()), netip.AddrPortFrom(netip.IPv4Unspecified(), 0))
+	return err == nil
+})
 
 // diagID is inet_diag_sockid of sock_diag(7). Ports and addresses are in network byte order.
 type diagID struct {
