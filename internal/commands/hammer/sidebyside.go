@@ -21,6 +21,8 @@ const (
 	sideSpacing = 300 * time.Millisecond
 	// sideStart is the time in which each worker has had its first job.
 	sideStart = 3 * time.Second
+	// queuesOfATrial is how often each worker does a job outside the fault: once before it, and about twice after it.
+	queuesOfATrial = 3
 )
 
 // triesSideBySide returns how often each fault is tried, or 0 if the faults follow each other.
@@ -57,7 +59,7 @@ func (m *scripted) allJobs() (jobs []*job, length time.Duration) {
 	slices.SortStableFunc(jobs, func(a, b *job) int { return int((m.lasts(b.round) - m.lasts(a.round)).Seconds()) })
 	var lengths []time.Duration
 	for _, j := range jobs {
-		lengths = append(lengths, m.lasts(j.round))
+		lengths = append(lengths, m.lasts(j.round)+queuesOfATrial*queueOf(m.settings))
 	}
 	return jobs, m.sideBySide(lengths, m.settings.Workers, inTable)
 }

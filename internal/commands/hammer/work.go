@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/checker/outage"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/scenario"
@@ -21,7 +22,7 @@ const (
 	shortLease = 10 * time.Second
 	// mostLeases is the length of a shortened job that outlasts its lease, or needs a watchdog.
 	mostLeases = 1.5
-	// A simulated table in which one job of each worker takes more than longestQueue is shortened to about shortQueue.
+	// A table in which one job of each worker takes more than longestQueue is shortened to about shortQueue.
 	longestQueue, shortQueue = 30 * time.Second, 15 * time.Second
 	// shortestInTable leaves redsync its time for an attempt, which is a twentieth of the lease.
 	shortestInTable = 20 * shortestTry
@@ -75,11 +76,18 @@ func (p *Plan) setWork(o Options) (err error) {
 		share = min(share, float64(s.TTL)/float64(cmp.Or(s.TrueTTL, o.leaseOfYear())), mostLeases*float64(s.TTL)/float64(s.MostWork))
 	}
 	shortenWork(s, share)
-	if o.World == scenario.Simulation && o.For == 0 && o.TTL != 0 {
+	switch {
+	case o.For != 0 || o.TTL == 0 || queueOf(*s) <= longestQueue:
+	case o.World == scenario.Simulation:
 		shortenQueue(s, o.DownAfter)
+	case s.TTL >= longLease && !o.InSuite && !o.narrowsFaults():
+		shortenRealQueue(s, o.DownAfter)
 	}
 	return nil
 }
+
+// queueOf returns the time in which each worker of the table does one job. Most trials wait that long several times.
+func queueOf(s tally.Settings) time.Duration { return time.Duration(workersInTable(s)) * s.MostWork }
 
 func shortenWork(s *tally.Settings, share float64) {
 	if share < 1 {
@@ -87,17 +95,29 @@ func shortenWork(s *tally.Settings, share float64) {
 	}
 }
 
-// shortenQueue shortens the lease and the jobs alike if the workers need minutes for one job each. Most trials wait that long.
-func shortenQueue(s *tally.Settings, downAfter time.Duration) {
-	queue := time.Duration(workersInTable(*s)) * s.MostWork
-	if queue <= longestQueue {
-		return
-	}
-	lease := max(shortestInTable, 3*downAfter, time.Duration(float64(s.TTL)*float64(shortQueue)/float64(queue)).Round(time.Second))
+// shortenLease shortens the jobs alike. It keeps a lease that is shorter already.
+func shortenLease(s *tally.Settings, lease time.Duration) {
 	if lease < s.TTL {
 		shortenWork(s, float64(lease)/float64(s.TTL))
 		s.TrueTTL, s.TTL, s.Rest = cmp.Or(s.TrueTTL, s.TTL), lease, min(s.Rest, lease)
 	}
+}
+
+func shortenQueue(s *tally.Settings, downAfter time.Duration) {
+	lease := time.Duration(float64(s.TTL) * float64(shortQueue) / float64(queueOf(*s))).Round(time.Second)
+	shortenLease(s, max(shortestInTable, 3*downAfter, lease))
+}
+
+// shortenRealQueue keeps the lease if it can, because a real client needs time for its renewals. Jobs that outlast the
+// lease must still do so, and then only fewer workers make the queue short.
+func shortenRealQueue(s *tally.Settings, downAfter time.Duration) {
+	if !outage.MayOverrun(s.MostWork, s.TTL) {
+		shortenWork(s, float64(shortQueue)/float64(queueOf(*s)))
+		return
+	}
+	shortenLease(s, max(shortLease, 3*downAfter))
+	shortenWork(s, mostLeases*float64(s.TTL)/float64(s.MostWork))
+	s.Workers = min(s.Workers, year.RealWorkers)
 }
 
 // shortened leaves a job the time that the default one has.

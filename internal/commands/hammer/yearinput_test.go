@@ -40,6 +40,29 @@ func TestTheTableShortensALongLeaseAndLongJobs(t *testing.T) {
 	}
 }
 
+func TestATableOnRealServersDoesNotGrowWithTheJobs(t *testing.T) {
+	for _, x := range []struct {
+		ttl, inTable, workInTable time.Duration
+		work                      string
+		workers                   int
+	}{
+		{30 * time.Second, 30 * time.Second, time.Second, "1s", 10},
+		{time.Minute, time.Minute, 1500 * time.Millisecond, "45s", 10},
+		{30 * time.Second, 10 * time.Second, 15 * time.Second, "55s", 3},
+		{30 * time.Second, 10 * time.Second, 15 * time.Second, "20m", 3},
+	} {
+		o := withYear(t, options(0, "", "redisson@4.8.0"), "jobs=1/day")
+		o.World, o.TTL, o.Work, o.Workers = scenario.Local, x.ttl, x.work, 10
+		c := planned(t, o)
+		if s := c.settings; s.TTL != x.inTable || s.MostWork != x.workInTable || s.Workers != x.workers || c.year.Workers != o.Workers {
+			t.Errorf("%+v: the table has %s, %s and %d workers, the estimate %d", x, s.TTL, s.MostWork, s.Workers, c.year.Workers)
+		}
+		if _, length := c.scripted().allJobs(); length < 3*queueOf(c.settings) {
+			t.Errorf("%+v: the announced %s leave no time for the jobs around a fault", x, length)
+		}
+	}
+}
+
 func TestWrongInputOfTheEstimate(t *testing.T) {
 	for want, change := range map[string]func(*Options){
 		"with --faults random or --redis, expected at most 1m": func(o *Options) { o.TTL, o.Faults = time.Hour, []string{"random"} },

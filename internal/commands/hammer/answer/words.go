@@ -29,7 +29,7 @@ func heading(r *tally.Result) string {
 		words += " Jobs as long as yours would outlast this lease, so no worker would write."
 	}
 	if y := r.Year; y != nil && y.Workers > s.Workers {
-		return fmt.Sprintf("%s The table tests %d workers on one key. The annual estimate covers all %d workers on %d keys.", words, s.Workers, y.Workers, y.Keys)
+		return fmt.Sprintf("%s The table tests %d workers on one key. The annual estimate covers all %d workers on %s.", words, s.Workers, y.Workers, plural.Count(y.Keys, "key"))
 	}
 	return words
 }
