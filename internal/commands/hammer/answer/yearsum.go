@@ -64,7 +64,7 @@ func (t table) yearSum() []document.Block {
 		})
 	}
 	const (
-		how     = "Each cell reads: assumed faults per year × machines or zones × mean cost of one fault = cost per year. " +
+		how = "Each cell reads: assumed faults per year × machines or zones × mean cost of one fault = cost per year. " +
 			"That mean is over all machines, so it includes replicas whose faults cost nothing, and the recovery after the repair. All figures are rounded."
 		meaning = `Downtime is the time during which a new job would start over a second late, averaged over the workers. "Below" marks an upper bound for an event that the test saw rarely or never.`
 	)
