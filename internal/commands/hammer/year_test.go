@@ -80,15 +80,15 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 		budget       string
 		assume, says []string
 	}{
-		{"", nil, []string{"Sentinel across three zones is the smallest set-up that meets 99.99 %.", "In one zone, it is down for 6", "over budget", "Redlock (5) with our redsync wrapper meets 99.99 %, too", "For 99.98 % uptime, use one Redis.", "--assume zones: if a zone is down for about 4", "docs/your-redis.md", "docs/clients.md"}},
+		{"", nil, []string{"Sentinel across three zones is the smallest set-up that meets 99.99 %.", "In one zone, it is down for 6", "over budget", "Redlock (5) with our redsync wrapper across three zones meets 99.99 %, too", "For 99.98 % uptime, use one Redis.", "--assume zones: if a zone is down for about 4", "docs/your-redis.md", "docs/clients.md"}},
 		{"", []string{"zones=0"}, []string{"downtime in minutes 31 ✓", "one Redis is the smallest set-up that meets 99.99 %.", "Sentinel and Redlock (5) with our redsync wrapper meet 99.99 %, too", "takes about 26 min or more to replace, use Sentinel."}},
 		{"99.9%", []string{"deaths=1h"}, []string{"downtime in minutes 180 ✓", "one Redis is the smallest set-up that meets 99.9 %.", "hammer --seed 1 --assume 'deaths=2/year,1h' --budget 99.9%"}},
 		{"", []string{"pauses=1/day,1m"}, []string{"by job overruns not counted", "by worker pauses 36 36 36", "hardly matters for safety. Worker pauses cause 36 violations a year", "A lease of 65 s", "A watchdog would not help"}},
-		{"104m", []string{"deaths=21m"}, []string{"the budget of 104 minutes", "99.98021 %", "report DIR --assume 'deaths=2/year,21m' --budget 104m -o what-if.html"}},
+		{"104m", []string{"deaths=21m"}, []string{"Fits the budget of 104 minutes", "that meets the budget of 104 minutes", "report DIR --assume 'deaths=2/year,21m' --budget 104m -o what-if.html"}},
 		{"", []string{"hangs=18s"}, []string{"violations not measured", "To measure them, run: chaos hammer --assume deaths=2/year --budget '1 d' --seed 1 --assume 'hangs=2/year,18s'"}},
 		{"3.5m", nil, []string{"Sentinel with client settings across three zones is the smallest", "docs/your-redis.md", "NewFailoverClient"}},
 		{"1m", nil, []string{"Redlock (5) with our redsync wrapper across three zones is the smallest"}},
-		{"1ms", nil, []string{"No set-up meets 99.999999997 %"}},
+		{"1ms", nil, []string{"No set-up meets the budget of 0.000017 minutes."}},
 		{"100%", nil, []string{"100 %, which allows 0 minutes of downtime a year. The set-up with the least downtime is Redlock (5) with our redsync wrapper"}},
 	} {
 		saved, err := revised(x.budget, x.assume...)
@@ -175,7 +175,7 @@ func TestAnInconclusiveTestGivesNoAdvice(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := withYear(t, options(0, "restart", "redlock"), only("deaths=1/year")...)
-	o.Work, o.Guards = "2s", []string{"none"}
+	o.Work, o.Guards, o.InSuite = "2s", []string{"none"}, true // a suite keeps jobs that outlast the lease
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitInconclusive, "with client settings", "so it gives no advice")
 	for _, format := range []string{"json", "terminal", "markdown", "html"} {
