@@ -208,7 +208,7 @@ func TestTheFirstScreenOfAHammerHasTheAnswer(t *testing.T) {
 	page, x := mailedPage(t, hammer.Defaults()), newTab(t)
 	x.do(t, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(page))
 	x.expect(t, "on the first screen", map[string]string{
-		`/^Sentinel across three zones meets 99.99 %, with [\d.]+ violations? a year$/.test(document.querySelector("h1").innerText)`:                                            "true",
+		`/^Sentinel across three zones meets 99.99 %, with [\d.]+ violations? a year, excluding pauses$/.test(document.querySelector("h1").innerText)`:                          "true",
 		`document.querySelector(".opening").getBoundingClientRect().bottom <= innerHeight`:                                                                                      "true",
 		`/one Redis\s+1 machine\s+\d+ min\s+over budget\s+below [\d.]+\s+Sentinel\s+3 machines\s+[\d.]+ min\s+✓ fits\s+[\d.]+/.test(document.querySelector(".year").innerText)`: "true",
 		`Array.from(document.querySelectorAll(".opening .for-screen .band-name"), (e) => e.textContent.replace(/\d/, "")).sort()`:                                               "lease of w ends,pause,two holders,wrong write",
