@@ -24,7 +24,7 @@ func (s *Server) blame(e *history.Event, can func(*request) bool) {
 		}
 		e.Change.How = history.ChangeDelete
 	}
-	// Of several requests, each may still make a later change. Marking all would leave that change to another host.
+	// A request is marked only if no other fits as well. Otherwise the owner's next change would be blamed on another host.
 	best[0].blamed = best[0].blamed || len(best) == 1
 	var hosts []string
 	for _, r := range best {

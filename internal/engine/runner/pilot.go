@@ -21,7 +21,7 @@ type Turn struct {
 	// HasWorked is set if the previous try got the lock. Waited is the time of its acquire and its release.
 	HasWorked bool
 	Waited    time.Duration
-	// HeldFor is the least time for which a holder still works under the key of the previous try, or 0.
+	// HeldFor is how much longer, at least, another worker holds the key that this worker last asked for. It is 0 if nobody does.
 	HeldFor time.Duration
 }
 

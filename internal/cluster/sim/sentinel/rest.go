@@ -10,7 +10,7 @@ import (
 // mostPings is the longest rest, in periods of the pings. After five, a planned failover would find no good replica.
 const mostPings = 3
 
-// Rest returns how long the next Tick can be put off, which is 0 if anything but pings can become due. A rest is at most a
+// Rest returns how long the next Tick can be put off, or 0 if the Sentinel has more to do than ping. A rest is at most a
 // tenth of the down-after, unless that is shorter than the period of the pings. A message or a fault may end it early.
 func (s *Sentinel) Rest() time.Duration {
 	now, period := s.net.Now(), min(max(s.Ping, s.DownAfter/10), mostPings*s.Ping, s.DownAfter)

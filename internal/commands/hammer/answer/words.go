@@ -224,7 +224,7 @@ func notes(r *tally.Result) (all []string) {
 	return all
 }
 
-// onGuardsSideBySide says what a long lease has left out of the rows of the guards, or returns nil.
+// onGuardsSideBySide returns the footnote for a test whose guards met only one fault, or nil.
 func onGuardsSideBySide(r *tally.Result) []string {
 	s := r.Settings
 	if s.SideBySide == 0 || len(r.Rows) == len(r.Locks()) || len(s.Faults) < 2 || !slices.Contains(s.Faults, catalogue.Pause.Name) {
