@@ -25,7 +25,9 @@ func (s *Server) blame(e *history.Event, can func(*request) bool) {
 		e.Change.How = history.ChangeDelete
 	}
 	// A request is marked only if no other fits as well. Otherwise the owner's next change would be blamed on another host.
-	best[0].blamed = best[0].blamed || len(best) == 1
+	if len(best) == 1 {
+		best[0].blamed = true
+	}
 	var hosts []string
 	for _, r := range best {
 		if !slices.Contains(hosts, r.client.host) {
