@@ -70,6 +70,7 @@ func (m *monitor) rest() time.Duration {
 // wake ends a rest, because the Sentinel has something to do.
 func (m *monitor) wake() {
 	if m.g.c.spec.FastForward {
+		m.Wake()
 		m.ticker.Reset(m.timers.Align(m.NextTick()))
 	}
 }

@@ -30,3 +30,11 @@ func (s *Sentinel) Rest() time.Duration {
 	}
 	return s.rest
 }
+
+// Wake ends a rest. The next hello comes at a random point of its period, as if the Sentinel had kept sending them.
+// Otherwise it would be overdue, and a Sentinel that returns would learn of a failover too soon.
+func (s *Sentinel) Wake() {
+	if s.rest > 0 {
+		s.published = s.net.Now().Add(-s.net.Jitter(s.Publish))
+	}
+}
