@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"lockchaos/checker/trial"
@@ -28,13 +29,17 @@ func percentOf(budget time.Duration) string {
 	return strconv.FormatFloat(math.Round((100-percent)*scale)/scale, 'f', -1, 64) + " %"
 }
 
+func isRoundShare(budget time.Duration) bool {
+	share := budget.Seconds() / year.Length.Seconds()
+	return math.Abs(numberIn(withDigits(share, 2))-share) <= share*1e-4
+}
+
 // goalOf words the budget as the user will know it: as a share if that is round, and otherwise in minutes.
 func goalOf(y *year.Year) string {
-	share := y.Budget.Seconds() / year.Length.Seconds()
-	if math.Abs(numberIn(withDigits(share, 2))-share) > share*1e-4 {
-		return "the budget of " + budgetOf(y) + " minutes"
+	if isRoundShare(y.Budget) {
+		return percentOf(y.Budget)
 	}
-	return percentOf(y.Budget)
+	return "the budget of " + budgetOf(y) + " minutes"
 }
 
 // onExpiries comes first if job overruns or worker pauses cause most violations. It follows from the user's numbers
@@ -99,7 +104,13 @@ func mostByServers(y *year.Year) (most *year.Estimate) {
 	return most
 }
 
-func atMost(e year.Estimate) string { return "at most " + rough(max(tiny, e.High)) }
+// atMost repeats the bound of the table, if that has one.
+func atMost(e year.Estimate) string {
+	if bound, isBound := strings.CutPrefix(amount(e), "below "); isBound {
+		return "at most " + bound
+	}
+	return "at most " + rough(e.High)
+}
 
 func violationCount(number string) string {
 	if number == "1" {
@@ -147,7 +158,7 @@ func (t table) choice() (words, more string) {
 	}
 	if y.Take == "" {
 		best := nearestToBudget(y)
-		if goal == percentOf(y.Budget) {
+		if isRoundShare(y.Budget) {
 			goal += ", which allows " + budgetOf(y) + " minutes of downtime a year"
 		}
 		return joined(label, fmt.Sprintf("%s %s. The set-up with the least downtime is %s, with %s minutes.",
