@@ -148,14 +148,38 @@ type Hold struct {
 func (m *Measurement) Holds() (all []Hold) {
 	r := m.r
 	for _, g := range r.Grants {
-		h := Hold{Period: outage.Period{From: g.Got(), To: r.End().T}, Worker: g.Host}
-		if len(g.Releases) > 0 {
-			h.To = g.Releases[0].Call.T
-		}
+		h := holdOf(r, g)
 		h.Exposed = outage.Period{From: h.From, To: max(h.From, exposedUntil(r, g, h.To))}
 		all = append(all, h)
 	}
 	return all
+}
+
+func holdOf(r *facts.Run, g *facts.Grant) Hold {
+	h := Hold{Period: outage.Period{From: g.Got(), To: r.End().T}, Worker: g.Host}
+	if len(g.Releases) > 0 {
+		h.To = g.Releases[0].Call.T
+	}
+	return h
+}
+
+// HoldsByMaster returns the holds that a master granted after a failover had replaced it, and all others. It needs the
+// notes of a simulated run with a pilot, and leaves out what is exposed.
+func (m *Measurement) HoldsByMaster() (byOld, others []Hold) {
+	for _, g := range m.r.Grants {
+		isByOld := false
+		for _, e := range m.r.History.Events[g.Call().Seq:g.Ret().Seq] {
+			if e.Code == history.CodeWrote && e.Host == g.Host { // the last write counts, because an earlier one may have timed out
+				isByOld = e.Node != e.Text
+			}
+		}
+		if isByOld {
+			byOld = append(byOld, holdOf(m.r, g))
+		} else {
+			others = append(others, holdOf(m.r, g))
+		}
+	}
+	return byOld, others
 }
 
 func exposedUntil(r *facts.Run, g *facts.Grant, end time.Duration) (until time.Duration) {

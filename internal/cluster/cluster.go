@@ -38,8 +38,11 @@ type Spec struct {
 	Thin bool
 	// FastForward lets a simulation leave out ticks, heartbeats and probes that change nothing. The history differs by chance.
 	FastForward bool
-	Nodes       []NodeSpec
-	Hosts       []HostSpec
+	// NotesWrites lets a simulation note the server of each write after a failover, whatever its key.
+	NotesWrites bool
+
+	Nodes []NodeSpec
+	Hosts []HostSpec
 	// Logs is the directory for the logs of servers and hosts.
 	Logs string
 	// KeyPrefix is the prefix of every key of the run. It is empty if nobody else uses the servers.

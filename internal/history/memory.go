@@ -19,6 +19,9 @@ const CodeAnswer = "answer"
 // A Note with the Code CodeOtherKey has as its Text a key that changed at Node before that of the lock did.
 const CodeOtherKey = "other-key"
 
+// A Note with the Code CodeWrote says that Host has written to Node. Its Text names the replica that was last promoted.
+const CodeWrote = "wrote"
+
 // A Note with the Code CodeStuckFence says that a fence had refused each holder for a lease. Token is the highest that
 // it had accepted. Result is OK if the run has raised the token counter.
 const CodeStuckFence = "stuck-fence"

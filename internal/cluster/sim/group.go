@@ -18,6 +18,7 @@ type group struct {
 	nodes      []string // the nodes that keep locks
 	sentinels  []string
 	prefer     string // the replica that Sentinels prefer
+	promoted   string // the replica that last became a master
 	lastReplID int
 	searches   map[string]*draws.Stream // by host: the times of its searches for the master
 }

@@ -97,6 +97,13 @@ func (r *recording) noteOtherKeys(s *server) {
 	}
 }
 
+// noteWrite notes the server of a write, if the spec asks for that. mu is held.
+func (g *group) noteWrite(s *server, m *message) {
+	if r := g.c.recording.Load(); r != nil && g.c.spec.NotesWrites && g.promoted != "" {
+		r.to.Add(history.Event{Kind: history.Note, Code: history.CodeWrote, Host: m.link.host, Node: s.name, Text: g.promoted})
+	}
+}
+
 func (s *server) peek(key string) record.Lock {
 	owner, until, held := s.node.Peek(key)
 	return record.Lock{Key: key, Held: held, Owner: owner, Until: until}

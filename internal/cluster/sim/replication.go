@@ -99,6 +99,7 @@ func (r *replication) do(m *message) (answered bool) {
 		}
 		r.g.c.run(r.s, m)
 		if len(r.writes) > 0 {
+			r.g.noteWrite(r.s, m)
 			r.replicate(r.writes)
 			r.writes = nil
 		}
@@ -235,7 +236,7 @@ func number(s string) int64 {
 // master itself.
 func (r *replication) follow(master string) {
 	if master == "NO" {
-		master = ""
+		master, r.g.promoted = "", r.s.name
 	}
 	if master != r.master {
 		r.master = master

@@ -247,8 +247,11 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 			}
 		}
 		cost := y.Columns[0].Cost(a.Fault)
-		t.Logf("  %s, %s: %.1f s, %d of %d broke; the year has %.1f s and %.2f", l.text, a.Fault, sum/float64(tries), n, tries, cost.Without, cost.TwoHolders.Mean)
-		rate := stats.NewRate(n, tries)
+		rate, each := stats.NewRate(n, tries), a.Rate*float64(cost.Times)/times // an upgrade has a cost for each machine
+		t.Logf("  %s, %s: %.1f s, %d of %d broke; the year has %.1f s and %.2f", l.text, a.Fault, sum/float64(tries), n, tries, each*cost.Without, each*cost.TwoHolders.Mean)
+		if low, high := each*cost.TwoHolders.Low, each*cost.TwoHolders.High; n > 1 && high < rate.Low || low > rate.High {
+			t.Errorf("%s, %s: the year has a chance of %.3f to %.3f", l.text, a.Fault, low, high)
+		}
 		minutes += times * sum / float64(tries) / 60
 		share := float64(n) / float64(tries)
 		broken += times * share
@@ -274,6 +277,15 @@ func TestTheYearOfManyKeysByBruteForce(t *testing.T) {
 	}
 	s = bruteSetting{ttl: 8, work: 0.3, rest: 1.7, downAfter: 10, workers: 20, keys: 100, isSilent: true}
 	s.check(t, s.locks()[1], 150, only("splits=2/year,45s", "upgrades=4/year")...)
+}
+
+// Jobs pile up during a fault, so the violations of a light load do not follow from those of a busy key.
+func TestTheYearOfALightLoadByBruteForce(t *testing.T) {
+	testtier.In(t, testtier.Hammer)
+	s := bruteSetting{ttl: 30, work: 0.1, rest: 25, downAfter: 30, workers: 5, isSilent: true}
+	s.check(t, s.locks()[1], 300, only("splits=2/year,15m")...)
+	s = bruteSetting{ttl: 30, work: 2, rest: 30, downAfter: 30, workers: 20, keys: 20, isSilent: true}
+	s.check(t, s.locks()[1], 150, only("deaths=2/year,3m", "cuts=2/year", "hangs=2/year,1m")...)
 }
 
 // Promise: the annual estimate agrees with brute force.

@@ -171,6 +171,7 @@ func (r Run) recorder(out io.Writer, c Cluster) (*history.Recorder, error) {
 func (r Run) Spec() cluster.Spec {
 	s := cluster.Spec{Name: r.Name, Seed: r.Seed, Thin: r.thin || r.Scenario.Workload.FastForward, Logs: r.Logs, Lock: r.lockName(), LockKey: cmp.Or(r.key, r.Scenario.Lock.Key), TTL: r.Scenario.Lock.TTL.D()}
 	s.Nodes, s.FastForward = append(r.Scenario.NodeSpecs(), r.resourceNode()), r.Scenario.Workload.FastForward
+	s.NotesWrites = r.Pilot != nil
 	clocks, controlled := r.Scenario.Clocks(), r.Scenario.ControlledNodes()
 	for i := range s.Nodes {
 		s.Nodes[i].Clock = slices.Contains(clocks, s.Nodes[i].Name)

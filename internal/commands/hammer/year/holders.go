@@ -170,9 +170,6 @@ func (l *Lab) look(a *attempt, isLater bool) error {
 	switch {
 	case !isLater:
 		w.last, w.deadline = a.at+l.work(), a.at+l.work()+time.Second
-	case a.fault == Split && l.failover() > 0:
-		w.settled = endOf(w.faults) + l.Lock.Timers().Demotion()
-		w.last = w.settled
 	case a.fault == Upgrade && len(w.faults) > 1: // the old master is a replica when it stops
 		w.faults, w.last = w.faults[:1], w.settled
 	}
@@ -180,8 +177,11 @@ func (l *Lab) look(a *attempt, isLater bool) error {
 	if err != nil {
 		return err
 	}
+	byOld, _ := m.HoldsByMaster()
 	for _, start := range m.Overlapped() {
-		if (start > a.at) == isLater {
+		isNear := func(h checker.Hold) bool { return h.From-l.work() <= start && start <= h.To }
+		isCounted := isLater && l.mayReplaceMaster(a.fault, a.machine) && slices.ContainsFunc(byOld, isNear) // by chanceByOldMaster
+		if (start > a.at) == isLater && !isCounted {
 			a.broken++
 		}
 	}
@@ -196,7 +196,7 @@ func (l *Lab) mayDisplace(x *role) bool {
 }
 
 // countHolders gives each cost its chance of two holders. The tries of the roles show where later holds may break.
-func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
+func (l *Lab) countHolders(col *Column, all []*role, assumed []Assumption, each Each) error {
 	const leastLoad = 0.3 // of the key, so that rivals are common
 	load := max(leastLoad, l.load())
 	busy := l.modelOn(1, load)
@@ -229,21 +229,39 @@ func (l *Lab) countHolders(col *Column, all []*role, each Each) error {
 		for _, s := range searches {
 			const enoughHolds, enoughTries = 12, 16
 			_, holds := s.count()
-			if isRough := holds > 0 || s.isLater && s.first == 0 && l.failover() > 0 && (s.Kind() == Upgrade || s.Kind() == Split); isRough && holds < enoughHolds && len(s.tries) < enoughTries && offset > 0 {
+			if isRough := holds > 0 || s.isLater && s.first == 0 && l.failover() > 0 && s.Kind() == Upgrade; isRough && holds < enoughHolds && len(s.tries) < enoughTries && offset > 0 {
 				tries = append(tries, s.draw(c, 2*len(s.tries), offset)...)
 			}
 		}
 	}
-	for i := range col.Costs {
-		var chances []Estimate
-		for _, s := range searches {
-			if s.Fault == col.Costs[i].Fault {
-				chances = append(chances, l.chanceIn(s, c).times(s.share))
-			}
+	col.Costs = col.withZones() // with a length of their own
+	for _, a := range assumed {
+		if cost := col.Cost(a.Fault); cost != nil {
+			l.setChance(cost, a, all, searches, c)
 		}
-		col.Costs[i].TwoHolders = new(sum(chances))
 	}
 	return nil
+}
+
+// setChance weighs the chance of each role by its share.
+func (l *Lab) setChance(cost *Cost, a Assumption, all []*role, searches []*search, c *calm) {
+	var byRole []Estimate
+	for _, x := range all {
+		if !l.standsFor(x, a) {
+			continue
+		}
+		chances := []Estimate{l.chanceByOldMaster(x.sampleFor(a.Length), a.Length)}
+		for _, s := range searches {
+			if s.role == x {
+				chances = append(chances, l.chanceIn(s, c))
+			}
+		}
+		byRole = append(byRole, either(chances).times(x.share))
+		if l.mayReplaceMaster(x.Kind(), x.first) && (x.Kind() == Death || x.Kind() == Zone) {
+			cost.SteadyFrom = l.steadyFrom(x)
+		}
+	}
+	cost.TwoHolders = new(sum(byRole))
 }
 
 // chanceIn scales the holds that broke on the busy key, and returns the chance of at least one.
@@ -253,14 +271,14 @@ func (l *Lab) chanceIn(s *search, c *calm) Estimate {
 	n := max(1, len(s.tries))
 	rate, keys := stats.NewRate(broken, n), float64(l.Keys)
 	if !s.isLater {
-		e, chance := c.exposure(), func(onAKey float64) float64 { return 1 - math.Pow(1-min(1, scale*onAKey/keys), keys) }
+		e, chance := c.exposure(), func(onAKey float64) float64 { return atLeastOnce(min(1, scale*onAKey/keys), keys) }
 		return Estimate{chance(e.Mean * float64(broken) / float64(n)), chance(e.Low * rate.Low), chance(e.High * rate.High)}
-	}
-	if s.Kind() == Split { // one worker is on the other side, however many there are
-		scale *= float64(min(l.Scenario.Hosts, fewWorkers)) / float64(l.Scenario.Hosts)
 	}
 	if broken == 0 && l.failover() == 0 { // a late reply must leave less of the lease than a job takes
 		rate.High = min(rate.High, 2*l.work().Seconds()/l.ttl().Seconds())
+	}
+	if broken > 0 { // even if each try broke, the number of holds has an error
+		rate.High = max(rate.High, float64(broken)/float64(n)*(1+2/math.Sqrt(float64(holds))))
 	}
 	scale *= 1 + s.slower*float64(holds-broken)/float64(max(1, broken)) // shorter holds fit more often into the same time
 	chance := func(share float64) float64 { return -math.Expm1(-scale * share) }

@@ -270,9 +270,10 @@ func (p *RealPlan) Fill(col *Column) {
 
 // TakeViolations gives a lock on real servers the violations of a built-in lock, which was simulated on the same servers.
 func (col *Column) TakeViolations(builtIn Column) {
+	col.Costs = col.withZones()
 	for _, c := range builtIn.Costs {
 		if own := col.Cost(c.Fault); own != nil {
-			own.TwoHolders = c.TwoHolders
+			own.TwoHolders, own.SteadyFrom = c.TwoHolders, c.SteadyFrom
 		} else if c.Fault == Jump.Name {
 			col.Costs = append(col.Costs, Cost{Fault: c.Fault, Times: c.Times, Curve: []Point{{0, 0}}, TwoHolders: c.TwoHolders})
 		}

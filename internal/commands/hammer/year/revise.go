@@ -97,6 +97,9 @@ func (y *Year) HasCurves() bool {
 // chance of two holders that depends on the length, unless the choice needs it.
 func (y *Year) carriesOver(col Column, a Assumption, earlier time.Duration) bool {
 	cost, kind := col.Cost(a.Fault), a.Kind()
+	isSteady := func(length time.Duration) bool {
+		return (kind == Death || kind == Zone) && length > y.TTL+y.MostWork && length >= cost.SteadyFrom
+	}
 	switch {
 	case a.Rate == 0, kind == Pause, col.Unmeasured != "", col.IsReal && kind == Jump && col.ViolationsFrom == "":
 		return true
@@ -104,7 +107,7 @@ func (y *Year) carriesOver(col Column, a Assumption, earlier time.Duration) bool
 		return false
 	case col.IsManaged && a.Length != earlier:
 		return kind != Jump && slices.Equal(y.Managed.becomes(a), y.Managed.becomes(Assumption{Fault: a.Fault, Length: earlier}))
-	case a.Length == earlier, col.IsReal && col.ViolationsFrom == "", (kind == Death || kind == Zone) && min(a.Length, earlier) > y.TTL+y.MostWork:
+	case a.Length == earlier, col.IsReal && col.ViolationsFrom == "", isSteady(a.Length) && isSteady(earlier):
 		return true
 	}
 	cost.TwoHolders = nil

@@ -36,6 +36,12 @@ func (l *Lab) times(a Assumption) int {
 	return l.Lock.Machines
 }
 
+// standsFor reports whether the trials of a role give the cost of an assumption. If each machine has a zone of its own,
+// the outage of a zone is a long death.
+func (l *Lab) standsFor(x *role, a Assumption) bool {
+	return a.Fault == x.Fault || a.Kind() == Zone && x.Kind() == Death && l.Lock.Machines <= Zones
+}
+
 // failsOver reports whether one machine leads, and another can take its place.
 func (l *Lab) failsOver() bool {
 	return l.Lock.System.Replicas > 0 || l.Lock.System.Service != "" && l.Lock.Machines > 1
@@ -69,12 +75,19 @@ type outcome struct {
 	// Its curve also has the outage of each shorter fault, which is the same run until its repair.
 	Cost
 	lab *Lab
+	// isAssumed is set if the trial stands for the assumed length of its fault.
+	isAssumed bool
 	// tail is the outage after the repair.
 	tail float64
 	// needsRepair is set if a job was late until the repair or after it.
 	needsRepair bool
-	// mayBreak is set if a later hold could have had company: two masters lived, or a late reply used up half of a lease.
+	// mayBreak is set if a later hold could have had company: a planned failover left two masters, or a late reply used up half of a lease.
 	mayBreak bool
+	// hasFailedOver is set after an unplanned failover. The old master then gave oldGrants.
+	hasFailedOver bool
+	oldGrants     []oldGrant
+	// steadyFrom is a length of the fault after which no job was late any more. If one was late at the repair, it is longer.
+	steadyFrom time.Duration
 }
 
 // draw adds some tries at random moments.
@@ -83,7 +96,8 @@ func (s *sample) draw(x *role, n int) (added []*outcome) {
 	for i := len(s.tries); len(added) < n; i++ {
 		seed := l.Seed<<20 + int64(slices.Index(Faults(), x.Kind()))<<12 + int64(i)
 		at := l.warmUp() + time.Duration(rand.New(rand.NewPCG(uint64(seed), 0)).Int64N(int64(time.Second)))
-		added = append(added, &outcome{lab: l, try: try{x.Kind(), s.length, x.first + i%x.machines, scenario.HostName(0), moment{seed: seed, at: at}}})
+		t := try{x.Kind(), s.length, x.first + i%x.machines, scenario.HostName(0), moment{seed: seed, at: at}}
+		added = append(added, &outcome{lab: l, try: t, isAssumed: s == x.sampleFor(x.Length)})
 	}
 	s.tries = append(s.tries, added...)
 	return added
@@ -108,7 +122,7 @@ func (l *Lab) addSample(x *role, length time.Duration, least int) []*outcome {
 
 func (o *outcome) measure() error {
 	l := o.lab
-	w := l.windowOf(o.try)
+	w := o.window()
 	m, err := l.play(o.seed, w)
 	if err != nil {
 		return err
@@ -127,7 +141,10 @@ func (o *outcome) measure() error {
 		seconds, _ := m.Downtime(repair-last, repair)
 		o.Slope = l.share() * seconds / last.Seconds()
 	}
-	o.mayBreak = m.Failovers != nil && o.fault != Death && o.fault != Zone || m.HasShortLease()
+	if o.hasFailedOver = m.Failovers != nil && l.mayReplaceMaster(o.fault, o.machine); o.hasFailedOver {
+		o.oldGrants = oldGrantsOf(m, w)
+	}
+	o.mayBreak = m.Failovers != nil && !o.hasFailedOver || m.HasShortLease()
 	return nil
 }
 
@@ -147,12 +164,19 @@ func (o *outcome) read(m *checker.Measurement, shortest, repair time.Duration) (
 	for length := max(time.Second, shortest); length < o.length && o.fault != Jump; length += length / 2 {
 		seconds, goesOn := m.Downtime(0, repair-o.length+length)
 		if seconds *= o.lab.share(); goesOn {
-			seconds += o.tail
+			seconds, o.steadyFrom = seconds+o.tail, length
 		}
 		o.Curve = append(o.Curve, Point{length, seconds})
 	}
 	seconds, goesOn := m.Downtime(0, repair)
 	o.Curve = append(o.Curve, Point{o.length, o.lab.share()*seconds + o.tail})
+	if goesOn {
+		o.steadyFrom = o.length + o.length/2
+	}
+	for isLate := o.steadyFrom > 0; isLate && o.steadyFrom < o.length; { // in finer steps than those of the curve
+		o.steadyFrom = min(o.length, o.steadyFrom+o.steadyFrom/16)
+		_, isLate = m.Downtime(0, repair-o.length+o.steadyFrom)
+	}
 	return goesOn
 }
 
@@ -182,37 +206,38 @@ func (l *Lab) otherLengths(x *role) (added []*outcome) {
 	if x.first > 0 {
 		return nil
 	}
-	long, tries, first := l.steadyWindow(x.Kind()), 1, x.samples[0]
+	long, tries, measured := l.steadyWindow(x.Kind()), 1, x.samples[len(x.samples)-1]
 	if x.Kind() == Hang { // a client meets nothing new after its timeouts
 		long = 10 * time.Minute
 	}
 	if l.failover() > 0 { // each worker has chosen a Sentinel by chance
 		tries = 3
 	}
-	if first.length < long && slices.ContainsFunc(first.tries, func(o *outcome) bool { return o.needsRepair }) {
+	if measured.length < long && slices.ContainsFunc(measured.tries, func(o *outcome) bool { return o.needsRepair }) {
 		added = l.addSample(x, long, tries)
 	}
 	for _, short := range []time.Duration{l.Lock.Setup.DownAfter / 2, l.Lock.Setup.DownAfter * 9 / 10} {
-		if l.failover() > 0 && first.length > short && slices.Contains([]*Fault{Hang, Cut, Split}, x.Kind()) {
+		if l.failover() > 0 && measured.length > short && slices.Contains([]*Fault{Hang, Cut, Split}, x.Kind()) {
 			added = append(added, l.addSample(x, short, 2)...)
 		}
 	}
 	return added
 }
 
-// refine doubles each sample whose error matters for the minutes of the year, if more tries would lessen it. The errors
-// add up as squares, so one below half of the largest hardly does.
+// refine doubles each sample whose error matters for the year, if more tries would lessen it. The errors of the minutes
+// add up as squares, so one below half of the largest hardly matters.
 func (l *Lab) refine(all []*role, assumed []Assumption) (added []*outcome) {
 	const leastError, leastShare = 60.0, 0.15 // seconds in a year, and of all of them
 	var total float64
-	errorOf := map[*sample]float64{}
+	errorOf, isRough := map[*sample]float64{}, map[*sample]bool{}
 	for _, x := range all {
 		for _, a := range assumed {
-			if a.Fault == x.Fault || a.Kind() == Zone && x.Kind() == Death && l.Lock.Machines <= Zones {
-				each := a.Rate * float64(l.times(a)) * x.share
+			if l.standsFor(x, a) {
+				s, each := x.sampleFor(a.Length), a.Rate*float64(l.times(a))*x.share
 				mean, margin := x.estimate(a.Length)
 				total += each * mean
-				errorOf[x.sampleFor(a.Length)] += each * margin
+				errorOf[s] += each * margin
+				isRough[s] = isRough[s] || l.isRoughOnOldMaster(s, each)
 			}
 		}
 	}
@@ -222,7 +247,7 @@ func (l *Lab) refine(all []*role, assumed []Assumption) (added []*outcome) {
 	}
 	for _, x := range all {
 		for _, s := range x.samples {
-			if errorOf[s] > matters && s.mayDouble() {
+			if (errorOf[s] > matters || isRough[s]) && s.mayDouble() {
 				added = append(added, s.draw(x, len(s.tries))...)
 			}
 		}
@@ -256,6 +281,11 @@ func (l *Lab) Measure(col *Column, assumed []Assumption, each Each) error {
 				length = a.Length
 			}
 			all, tries = append(all, x), append(tries, l.addSample(x, length, least)...)
+			for _, zone := range assumed { // the return of a master after a short outage cannot be read from a longer one
+				if l.standsFor(x, zone) && l.mayReplaceMaster(x.Kind(), x.first) && zone.Length != length && zone.Length < longestWindow {
+					tries = append(tries, l.addSample(x, zone.Length, least)...)
+				}
+			}
 		}
 	}
 	for pass := 0; len(tries) > 0; pass++ {
@@ -275,7 +305,7 @@ func (l *Lab) Measure(col *Column, assumed []Assumption, each Each) error {
 	for _, a := range Measured(assumed, l.Lock.Machines) {
 		col.Costs = append(col.Costs, l.costOf(a, all))
 	}
-	return l.countHolders(col, all, each)
+	return l.countHolders(col, all, assumed, each)
 }
 
 // HasNeedlessOutage reports whether a silent fault costs clearly more than the servers need: a failover, or with one

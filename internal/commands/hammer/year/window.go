@@ -97,7 +97,10 @@ type window struct {
 	faults []spec
 	// A worker leaves when its jobs since settled were on time. No job begins after last, and the run is cut off at deadline.
 	settled, last, deadline time.Duration
-	savesKeys               bool
+	// No worker leaves during twoMasters, in which an old master is back. The one besideMaster stays until then, too.
+	twoMasters   outage.Period
+	besideMaster string
+	savesKeys    bool
 }
 
 // patience returns how long a refused worker sleeps. A long wait needs no ten tries a second, so the time between two
@@ -121,7 +124,7 @@ func (l *Lab) patience(w window, began time.Duration, t runner.Turn) time.Durati
 	case calmFrom == 0:
 		return 0
 	}
-	return max(0, min((t.Now-since)/share-t.Waited, until-t.Now))
+	return max(0, min((t.Now-since)/share, (until-t.Now)/2)-t.Waited) // sleeping until the repair would put all workers in step
 }
 
 // pilot gives the workers exponential rests, also before their first jobs. With the same seed, a run with faults is the
@@ -134,7 +137,7 @@ func (l *Lab) pilot(seed int64, w window) runner.Pilot {
 	return func(worker int) func(runner.Turn) runner.Next {
 		rng := rand.New(rand.NewPCG(uint64(seed), uint64(worker)))
 		var began, tried time.Duration
-		key, onTime := -1, 0
+		key, onTime, isBesideMaster := -1, 0, scenario.HostName(worker) == w.besideMaster
 		return func(t runner.Turn) runner.Next {
 			if key >= 0 && !t.HasWorked {
 				tried = t.Now + l.patience(w, began, t)
@@ -149,7 +152,8 @@ func (l *Lab) pilot(seed int64, w window) runner.Pilot {
 			}
 			began = t.Now + rest.Round(time.Microsecond)
 			tried, key = began, rng.IntN(l.Keys)
-			return runner.Next{Wait: began - t.Now, Key: key, Leaves: onTime >= enough || began > w.last}
+			stays := (isBesideMaster || w.twoMasters.From <= t.Now) && began < w.twoMasters.To
+			return runner.Next{Wait: began - t.Now, Key: key, Leaves: onTime >= enough && !stays || began > w.last}
 		}
 	}
 }

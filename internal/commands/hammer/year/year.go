@@ -146,6 +146,8 @@ type Cost struct {
 	Without float64 `json:"seconds_without_work"`
 	// TwoHolders is the chance that the fault causes two holders, or nil.
 	TwoHolders *Estimate `json:"two_holders,omitempty"`
+	// SteadyFrom is set for the deaths and zones of Sentinels. From that length on, no worker still waits for the old master.
+	SteadyFrom time.Duration `json:"steady_from,omitempty"`
 }
 
 // Cost returns the cost of a fault, or nil.
@@ -182,6 +184,19 @@ func sum(all []Estimate) (total Estimate) {
 	}
 	total.Low, total.High = total.Mean-below, total.Mean+above
 	return total
+}
+
+// atLeastOnce returns the chance that something happens in any of n independent tries.
+func atLeastOnce(chance, n float64) float64 { return 1 - math.Pow(1-chance, n) }
+
+// either returns the chance that any of some independent things happens.
+func either(chances []Estimate) Estimate {
+	total, none := sum(chances), 1.0
+	for _, e := range chances {
+		none *= 1 - e.Mean
+	}
+	twice := total.Mean - (1 - none)
+	return Estimate{1 - none, max(0, total.Low-twice), min(1, total.High-twice)}
 }
 
 // AssumptionOf returns the assumption for a fault.
