@@ -304,6 +304,9 @@ func TestTheYearByBruteForce(t *testing.T) {
 				tries := 30
 				if l.text == "sentinel" { // only a third of them hit the master
 					tries = 90
+					if s.workers < 5 { // each worker that keeps to a dead Sentinel adds a third to the outage
+						tries *= 3
+					}
 				}
 				fewestBroken = max(fewestBroken, s.check(t, l, tries, "deaths=5m", "zones=5m"))
 			}
