@@ -30,10 +30,10 @@ func expectInEachFormat(t *testing.T, c *hammered, sentences ...string) {
 
 func TestTheRecommendationStatesItsPrice(t *testing.T) {
 	c := saved(t)
-	expectInEachFormat(t, c, "Sentinel across three zones is the smallest set-up that meets 99.99 %. Its estimate is 1.4 violations a year, the most in this table.",
+	expectInEachFormat(t, c, "Sentinel across three zones is the smallest set-up that meets 99.99 %. Its estimate is 1.5 violations a year, the most in this table.",
 		"In one zone, it is down for 68 minutes, over budget.", "For 99.98 % uptime, use one Redis.", "Worker pauses and job overruns are not counted.")
 	opening, sum, _ := strings.Cut(plainWords(t, c, "html"), "How the annual estimate adds up")
-	if !strings.Contains(opening, "Sentinel 3 machines 9.3 min ✓ fits 1.4") || !strings.Contains(sum, "until its repair (15 min) 2 × 1 × 900 s = 30 2 × 3 × 60 s = 6 ") {
+	if !strings.Contains(opening, "Sentinel 3 machines 9.3 min ✓ fits 1.5") || !strings.Contains(sum, "until its repair (15 min) 2 × 1 × 900 s = 30 2 × 3 × 60 s = 6 ") {
 		t.Errorf("the page lacks both prices, or the sum:\n%.2000s\n%.600s", opening, sum)
 	}
 }

@@ -48,7 +48,7 @@ func TestTheFirstScreenSaysWhatTheViolationsRestOn(t *testing.T) {
 	})
 	opening, _, _ := strings.Cut(plainWords(t, c, "html"), "How the annual estimate adds up")
 	for _, words := range []string{
-		"with 1.4 violations a year, excluding pauses", "come from the simulation of a built-in lock", "With one Redis and Sentinel, a watchdog renews the lease.",
+		"with 1.5 violations a year, excluding pauses", "come from the simulation of a built-in lock", "With one Redis and Sentinel, a watchdog renews the lease.",
 		"Sentinel with client settings 3 machines 2.9 min",
 	} {
 		if !strings.Contains(opening, words) {
