@@ -164,7 +164,7 @@ func holdOf(r *facts.Run, g *facts.Grant) Hold {
 }
 
 // HoldsByMaster returns the holds that a master granted after a failover had replaced it, and all others. It needs the
-// notes of a simulated run with a pilot, and leaves out what is exposed.
+// notes of a simulated run with a pilot, and does not set Exposed.
 func (m *Measurement) HoldsByMaster() (byOld, others []Hold) {
 	for _, g := range m.r.Grants {
 		isByOld := false

@@ -88,7 +88,8 @@ func (t *test) addViolations(ctx context.Context, x *yearLock) error {
 	if x.IsManaged {
 		return t.year.ModelFailovers(&x.Column)
 	}
-	if t.year.builtIn[x.of] == nil {
+	like := likeness{x.of, x.lab.Lock.System.Sentinels > 0 && x.FindsNewMaster()}
+	if t.year.builtIn[like] == nil {
 		lab, err := t.builtInLike(x)
 		if lab == nil || err != nil {
 			return err
@@ -97,13 +98,20 @@ func (t *test) addViolations(ctx context.Context, x *yearLock) error {
 		if err := t.simulateYear(ctx, lab, &twin); err != nil {
 			return err
 		}
-		t.year.builtIn[x.of] = &twin
+		t.year.builtIn[like] = &twin
 	}
-	x.TakeViolations(*t.year.builtIn[x.of])
+	x.TakeViolations(*t.year.builtIn[like])
 	return nil
 }
 
-// builtInLike returns the lab of the built-in lock for the same servers, or nil.
+// likeness is equal for the columns that can share a built-in lock.
+type likeness struct {
+	of             *lock
+	findsNewMaster bool
+}
+
+// builtInLike returns the lab of the built-in lock for the same servers, or nil. A stock go-redis waits for a dead master,
+// and causes violations when it returns. So a client that does not wait is compared with go-redis and its settings.
 func (p *Plan) builtInLike(x *yearLock) (*year.Lab, error) {
 	own, text := x.lab.Lock, "single"
 	switch sys := own.System; {
@@ -115,6 +123,9 @@ func (p *Plan) builtInLike(x *yearLock) (*year.Lab, error) {
 		text = fmt.Sprint("redlock:nodes=", sys.Nodes)
 	}
 	columns, err := column.Parse([]string{text}, p.year.servers)
+	if err == nil && own.System.Sentinels > 0 && x.FindsNewMaster() {
+		columns, err = column.Parse([]string{columns[0].Cures(column.LostMaster)[0].Lock}, p.year.servers)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -32,7 +32,7 @@ type yearPlan struct {
 	// guessed is about how long all simulated columns take, and simulated the part of that for the finished ones.
 	guessed, simulated time.Duration
 	// builtIn has the simulated built-in lock that gives a lock on real servers its violations.
-	builtIn map[*lock]*year.Column
+	builtIn map[likeness]*year.Column
 	// mayUseServers is set if a lock that cannot be simulated gets its year on real servers.
 	mayUseServers bool
 	isInSuite     bool
@@ -69,7 +69,7 @@ func (p *Plan) planYear(o Options) (*yearPlan, error) {
 	if o.narrowsFaults() && !isAsked {
 		return nil, nil
 	}
-	y := &yearPlan{bubble: o.Bubble, builtIn: map[*lock]*year.Column{}, isInSuite: o.InSuite, mayUseServers: isAsked || !o.InSuite && o.World != scenario.Remote}
+	y := &yearPlan{bubble: o.Bubble, builtIn: map[likeness]*year.Column{}, isInSuite: o.InSuite, mayUseServers: isAsked || !o.InSuite && o.World != scenario.Remote}
 	y.servers = column.Settings{TTL: o.leaseOfYear(), Persistence: o.Persistence, DownAfter: cmp.Or(o.DownAfter, column.StockDownAfter), Cores: s.Cores}
 	y.Year = year.Year{
 		TTL: y.servers.TTL, Workers: o.Workers, Keys: max(1, o.Keys), Cores: cmp.Or(s.Cores, locks.DefaultCores),

@@ -234,6 +234,19 @@ func TestALibraryGetsTheViolationsOfItsServers(t *testing.T) {
 	}
 }
 
+func TestALibraryThatFindsTheNewMasterGetsNoViolationsOfOneThatWaits(t *testing.T) {
+	o := withYear(t, options(0, "", "redisson@4.8.0:nodes=sentinel"))
+	o.World = scenario.Local
+	c := planned(t, o)
+	for slope, want := range map[float64]string{0: "sentinel:read_timeout=1s:max_retries=-1", 0.1: "sentinel"} {
+		x := c.yearLockOf(c.locks[0], c.locks[0].Text)
+		x.Costs = []year.Cost{{Fault: year.Death.Name, Slope: slope}}
+		if lab, err := c.builtInLike(x); err != nil || lab.Lock.Text != want {
+			t.Errorf("with a slope of %g: %v, %s", slope, err, lab.Lock.Text)
+		}
+	}
+}
+
 func TestAManagedRedisGetsASettingAgainstEachFailover(t *testing.T) {
 	o := withYear(t, options(0, "", "redis-py@5.2.1:nodes=managed"), "failover=2m")
 	o.World, o.TTL = scenario.Local, 5*time.Minute

@@ -9,16 +9,18 @@ import (
 	"lockchaos/checker/outage"
 )
 
-// This file estimates the violations that an old master causes after an unplanned failover. It serves the worker on its
-// side of a split, and after the repair each worker that has waited for it, until a Sentinel demotes it. Both depend on
-// the length of the fault and on the jobs that pile up, so the trials of the downtime show them, and no busy key can.
+// This file estimates the violations that an old master causes after an unplanned failover. The old master serves the
+// worker on its side of a split. After the repair, it serves each worker that has waited for it, until it is demoted.
+// Those grants depend on the length of the fault and on the jobs that pile up, so we count them in the trials of the
+// downtime, which have the user's load.
 
 // mayReplaceMaster reports whether a fault of a machine can cause an unplanned failover.
 func (l *Lab) mayReplaceMaster(kind *Fault, machine int) bool {
 	return l.failover() > 0 && machine == 0 && kind != Upgrade && kind != Jump
 }
 
-// window keeps the workers that the old master may serve. For the whole of a split, only the assumed length needs that.
+// window keeps the workers that the old master may serve. The worker beside it stays only in a split of the
+// assumed length, because a longer split would cost much processor time.
 func (o *outcome) window() window {
 	l := o.lab
 	w := l.windowOf(o.try)

@@ -268,6 +268,12 @@ func (p *RealPlan) Fill(col *Column) {
 	}
 }
 
+// FindsNewMaster reports whether each worker was back before the repair of a dead machine.
+func (col Column) FindsNewMaster() bool {
+	death := col.Cost(Death.Name)
+	return death != nil && death.Slope == 0 && !death.IsEndless
+}
+
 // TakeViolations gives a lock on real servers the violations of a built-in lock, which was simulated on the same servers.
 func (col *Column) TakeViolations(builtIn Column) {
 	col.Costs = col.withZones()

@@ -81,7 +81,8 @@ type outcome struct {
 	tail float64
 	// needsRepair is set if a job was late until the repair or after it.
 	needsRepair bool
-	// mayBreak is set if a later hold could have had company: a planned failover left two masters, or a late reply used up half of a lease.
+	// mayBreak is set if a later hold could have had company: a planned failover left two masters, or a late reply used
+	// up half of a lease.
 	mayBreak bool
 	// hasFailedOver is set after an unplanned failover. The old master then gave oldGrants.
 	hasFailedOver bool
