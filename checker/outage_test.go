@@ -20,7 +20,7 @@ func TestLongOutage(t *testing.T) {
 	for name, c := range map[string]struct{ events, want string }{
 		"a dead server":   {"20-21 w1 release ok\n" + crash + asks(100, 3100), "jobs were delayed for 1.0 s, from 1.1 s on, with the fault f1 (crash-node of n1)"},
 		"no fault":        {"20-21 w1 release ok\n" + asks(100, 3100), "jobs were delayed for 1.1 s, from 1.1 s on, while no fault was active"},
-		"a paused holder": {pause + "3002-3003 w1 release ok\n" + asks(100, 3100), "jobs were delayed for 2.1 s, from 1.1 s on, with the fault f1 (pause-host of w1)"},
+		"a paused holder": {pause + "3002-3003 w1 release ok\n" + asks(100, 3100), "jobs were delayed for 2.0 s, from 1.1 s on, with the fault f1 (pause-host of w1)"},
 		"long work":       {"3002-3003 w1 release ok\n" + asks(100, 3100), ""},
 		"nobody asks":     {"20-21 w1 release ok\n" + crash, ""},
 	} {

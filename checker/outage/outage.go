@@ -155,11 +155,10 @@ func (m *Meter) measure(from time.Duration, part func(Period) Period) (o Outage)
 			if counted.Length() == 0 {
 				continue
 			}
-			lost := counted.Length()
 			if i == 0 && counted.From == p.From {
-				lost += m.restBefore(x)
+				o.Lost += m.restBefore(x) / time.Duration(m.workersAt(counted.From, hanging))
 			}
-			o.Lost += lost / time.Duration(m.workersAt(counted.From, hanging))
+			o.Lost += m.shareOf(counted, hanging)
 			o.Period = Period{From: min(cmp.Or(o.From, counted.From), counted.From), To: max(o.To, counted.To)}
 			if last := len(o.jobs) - 1; last >= first && len(m.HoldsIn(Period{From: o.jobs[last].To, To: counted.From})) <= mostTurns {
 				o.jobs[last].To = counted.To
@@ -169,6 +168,27 @@ func (m *Meter) measure(from time.Duration, part func(Period) Period) (o Outage)
 		}
 	}
 	return o
+}
+
+// shareOf divides the late time of one worker by the number of workers, which changes when one leaves or returns.
+func (m *Meter) shareOf(late Period, hanging []time.Duration) (share time.Duration) {
+	steps := append([]time.Duration{late.To}, hanging...)
+	for _, absent := range m.absent {
+		for _, p := range absent.Since(late.From) {
+			if p.From >= late.To {
+				break
+			}
+			steps = append(steps, p.From, p.To)
+		}
+	}
+	slices.Sort(steps)
+	for _, t := range steps {
+		if late.From < t && t <= late.To {
+			share += (t - late.From) / time.Duration(m.workersAt((late.From+t)/2, hanging))
+			late.From = t
+		}
+	}
+	return share
 }
 
 func (m *Meter) workersAt(t time.Duration, hanging []time.Duration) int {
@@ -192,6 +212,9 @@ func (m *Meter) restBefore(x job) time.Duration {
 	since := x.rested
 	if n, _ := slices.BinarySearch(m.struck, x.late[0].From); n > 0 {
 		since = max(since, m.struck[n-1])
+	}
+	if away := m.absent[x.worker].Since(since); len(away) > 0 && away[0].From < x.From { // it could not have asked then
+		since = away[0].To
 	}
 	return cmp.Or(m.MeanRest, max(0, x.From-since))
 }

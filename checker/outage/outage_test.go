@@ -95,6 +95,14 @@ func TestACallThatHangsBelongsToItsOwnFault(t *testing.T) {
 	}
 }
 
+func TestAWorkerThatReturnsDuringAnOutageDoesNotLengthenIt(t *testing.T) {
+	m := healthy().with("2000 fault f1 pause-host start w2\n4000 fault f1 pause-host heal w2\n4000 fault f1 pause-host healed w2").
+		tries(2000, 13000, "w1", "refused").tries(4000, 13000, "w2", "refused").jobs(13000, 14000, 1, "w1", "w2").meter(t)
+	if lost := m.Since(Period{From: 2000 * ms, To: facts.Forever}).Lost; lost < 9*time.Second || lost > 11*time.Second {
+		t.Errorf("nobody worked for 11 s, and the outage is %s", lost)
+	}
+}
+
 func TestASilentServerIsWatchedBeyondTheTimeout(t *testing.T) {
 	times := Times{TTL: 8 * time.Second, Turn: time.Second, Timeout: 3 * time.Second}
 	dead, deadAtMost := times.Watch(false)
