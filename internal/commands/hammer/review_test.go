@@ -23,7 +23,7 @@ func revised(t *testing.T, change func(*year.Year)) *hammered {
 func TestEachAdvisedSetUpHasItsZones(t *testing.T) {
 	c := revised(t, func(y *year.Year) { y.Budget = 100 * time.Minute })
 	page := plainWords(t, c, "html")
-	for _, words := range []string{"uptime, use Sentinel across three zones.", "Sentinel across three zones and Redlock (5) with our redsync wrapper across three zones meet", "or more, use Sentinel across three zones."} {
+	for _, words := range []string{"% uptime or more, use Sentinel across three zones.", "Sentinel across three zones and Redlock (5) with our redsync wrapper across three zones meet", "h or more, use Sentinel across three zones."} {
 		if !strings.Contains(page, words) {
 			t.Errorf("the page lacks %q:\n%.2500s", words, page)
 		}
@@ -72,4 +72,40 @@ func TestTheSumOfARangeHasBothEndsOfEachPart(t *testing.T) {
 	if strings.Contains(page, " 0 of 0") {
 		t.Error("a fault that looks for no second holder has a count")
 	}
+}
+
+func TestAdviceFromPercentilesNamesTheHeavierTail(t *testing.T) {
+	with := func(work string, ttl time.Duration) *hammered {
+		return revised(t, func(y *year.Year) {
+			var err error
+			if y.Work, err = year.ReadWork(work, ttl); err != nil {
+				t.Fatal(err)
+			}
+			y.TTL, y.Workers, y.Keys, y.Jobs, y.LeastWork, y.MostWork = ttl, 12, 150, 0.5, y.Work.Mean, y.Work.Mean
+		})
+	}
+	const unknown = "Your input does not show the longest delays."
+	expectInEachFormat(t, with("p50=4s,p99=20s", 45*time.Second), "A lease of 4 min brings", unknown+" With a heavier tail, you have 1300 violations a year, and need a lease of ")
+	expectInEachFormat(t, with("p50=4s,p99=20s", 4*time.Minute), unknown+" With a heavier tail, you have 7.1 violations a year") // the advised lease
+	for _, c := range []*hammered{with("p50=4s,p99=20s", time.Hour), with("lognormal,p50=4s,p99=20s", 45*time.Second)} {
+		if text := inTerminal(t, c); strings.Contains(text, unknown) {
+			t.Errorf("the tail does not matter, or is known:\n%s", text)
+		}
+	}
+}
+
+func TestAResultOfRealServersSaysWhatItHasNotMeasured(t *testing.T) {
+	c := revised(t, func(y *year.Year) {
+		for i := range y.Columns {
+			col := &y.Columns[i]
+			col.IsReal, col.ViolationsFrom, col.Cost(year.Jump.Name).Tries = true, year.BySimulation, 0
+		}
+	})
+	if page := plainWords(t, c, "html"); !strings.Contains(page, "has its clock set forward (60 s) not measured") || strings.Contains(page, "soon returns n/a untested") {
+		t.Errorf("a clock jump has a downtime, or a tested fault is called untested:\n%s", page)
+	}
+	if err := c.result.Year.Revise([]string{"splits=30m"}, ""); err != nil {
+		t.Fatal(err)
+	}
+	expectInEachFormat(t, c, "The saved result cannot give the violations for a fault of another length.")
 }

@@ -89,7 +89,7 @@ type Studies struct {
 // Study draws the samples for a question.
 func (q Question) Study(progress func(Odds)) *Studies {
 	s := &Studies{Question: q, main: NewStudy(q.Model, q.TTL.Seconds(), q.Precision, progress)}
-	if m, ok := q.heavy(); ok {
+	if m, ok := q.Heavy(); ok {
 		s.heavy = NewStudy(m, q.TTL.Seconds(), q.Precision, progress)
 	}
 	return s

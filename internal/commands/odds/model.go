@@ -24,9 +24,9 @@ type Model struct {
 	Failures
 }
 
-// heavy returns the model with the heavier tails of its laws. It returns false if the input
+// Heavy returns the model with the heavier tails of its laws. It returns false if the input
 // determines all tails.
-func (m Model) heavy() (Model, bool) {
+func (m Model) Heavy() (Model, bool) {
 	work, pause := m.Work.Heavy, m.Pause.Heavy
 	if work != nil {
 		m.Work = *work

@@ -59,7 +59,33 @@ func (t table) onExpiries() string {
 	if y.AlwaysOverruns(year.Column{Renews: e.Watchdog}) {
 		words = joined("Every job overruns its lease.", words)
 	}
-	return joined(words, againstExpiries(*e))
+	return joined(words, againstExpiries(*e), onHeavierTail(*e))
+}
+
+// onHeavierTail says how much the count and the lease rest on our guess beyond the last percentile.
+func onHeavierTail(e year.Expiry) string {
+	heavy := e.HeavierTail
+	if heavy == nil {
+		return ""
+	}
+	lease := "no lease is long enough"
+	if heavy.BetterLease > 0 {
+		lease = "need a lease of " + duration.Exact(heavy.BetterLease)
+	}
+	return fmt.Sprintf("Your input does not show the longest delays. With a heavier tail, you have %s a year, and %s.", violationCount(rough(heavy.Total().Mean)), lease)
+}
+
+// onHiddenExpiries keeps a small count from looking safe, if no advice names the heavier tail.
+func onHiddenExpiries(y *year.Year) string {
+	if y.Dominant() != nil {
+		return ""
+	}
+	for _, col := range y.Columns {
+		if words := onHeavierTail(y.ExpiryOf(col)); words != "" {
+			return words
+		}
+	}
+	return ""
 }
 
 // causesOf names those that have at least a fifth of the expired leases.
@@ -347,6 +373,8 @@ func onOtherBudget(y *year.Year) string {
 		other := *y
 		other.Budget = b.Budget
 		return noneMeets(&other) + " " + percentOf(b.Budget) + "."
+	case b.Budget < y.Budget:
+		return "For " + percentOf(b.Budget) + " uptime or more, " + then(y, b.Take) + "."
 	default:
 		return "For " + percentOf(b.Budget) + " uptime, " + then(y, b.Take) + "."
 	}

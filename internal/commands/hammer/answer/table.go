@@ -281,6 +281,8 @@ func (t table) outages() []line {
 		switch {
 		case !l.Applies(k):
 			c = cell{Text: notApplicable}
+		case worst == trial.Untested && l.Cell(k).Worst() != trial.Untested: // its trials have only sought two holders
+			c = cell{Text: notMeasured}
 		case worst == trial.Held && tries.Sum().WaitedForLease:
 			c = cell{Text: duration.Seconds(tries.Longest()) + ", the lease"}
 		case worst == trial.Held:

@@ -258,7 +258,7 @@ func (t table) yearTerms() (all []document.Block) {
 		all = slices.Concat(
 			aside(joined(legend, linkToSettings(y)), joined(yearTimeouts(y), basisOf(y))),
 			beyondScreen(aside(yearLoad(y))),
-			aside(onJobs(y), onStandIns(y)),
+			aside(onJobs(y), onHiddenExpiries(y), onStandIns(y)),
 			beyondScreen(aside(onManaged(y))),
 			t.onLostChances(),
 		)
@@ -357,7 +357,7 @@ func basisOf(y *year.Year) string {
 // onLostChances names the command that measures two holders again, after a "what if" with another length of a fault.
 func (t table) onLostChances() []document.Block {
 	isLost := func(col year.Column) bool {
-		return col.TwoHolders == nil && col.Unmeasured == "" && !col.IsReal && !isCured(col)
+		return col.TwoHolders == nil && col.Unmeasured == "" && (!col.IsReal || col.ViolationsFrom != "") && !isCured(col)
 	}
 	if !slices.ContainsFunc(t.r.Year.Columns, isLost) {
 		return nil

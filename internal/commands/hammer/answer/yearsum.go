@@ -81,6 +81,9 @@ func downtimeProduct(faults float64, c year.Cost, length time.Duration) string {
 	if c.IsEndless {
 		return neverRecovers
 	}
+	if c.Fault == year.Jump.Name && c.Tries == 0 { // real servers have only its violations
+		return ""
+	}
 	if c.Without == 0 {
 		return "none seen"
 	}

@@ -21,6 +21,8 @@ type Expiry struct {
 	BetterLease time.Duration `json:"better_lease,omitempty"`
 	// WithWatchdog is what a watchdog would leave of them. It is nil if the lock has one, or if no worker pauses.
 	WithWatchdog *Estimate `json:"with_watchdog,omitempty"`
+	// HeavierTail is set if the input leaves the longest delays open, and the heavier tail of odds needs a longer lease.
+	HeavierTail *Expiry `json:"heavier_tail,omitempty"`
 }
 
 // FewExpiries is the number in a year that needs no advice.
@@ -116,13 +118,25 @@ func (y *Year) countExpiries() error {
 	if err != nil {
 		return err
 	}
-	study := odds.NewStudy(m, y.TTL.Seconds(), precision, func(odds.Odds) {})
-	for _, renews := range []bool{false, true} {
-		if slices.ContainsFunc(y.Columns, func(col Column) bool { return col.Renews == renews }) {
-			y.Expiries = append(y.Expiries, y.expiry(study, renews))
+	y.Expiries = y.expiries(m)
+	if heavy, isOpen := m.Heavy(); isOpen {
+		for i, e := range y.expiries(heavy) {
+			if e.Total().mean() > FewExpiries && e.BetterLease != y.Expiries[i].BetterLease {
+				y.Expiries[i].HeavierTail = &e
+			}
 		}
 	}
 	return nil
+}
+
+func (y *Year) expiries(m odds.Model) (all []Expiry) {
+	study := odds.NewStudy(m, y.TTL.Seconds(), precision, func(odds.Odds) {})
+	for _, renews := range []bool{false, true} {
+		if slices.ContainsFunc(y.Columns, func(col Column) bool { return col.Renews == renews }) {
+			all = append(all, y.expiry(study, renews))
+		}
+	}
+	return all
 }
 
 func (y *Year) expiry(study *odds.Study, renews bool) Expiry {
