@@ -77,7 +77,7 @@ func TestOverrunsComeFirstIfTheyDominate(t *testing.T) {
 	if decision := c.Describe().Decision; !strings.HasPrefix(decision, "The choice of servers hardly matters") {
 		t.Errorf("the decision begins with %q", decision)
 	}
-	y.Columns[0].Costs[0].TwoHolders = &year.Estimate{High: 2.1 / y.AssumptionOf(y.Columns[0].Costs[0].Fault).Rate}
+	y.Columns[0].Costs[0].TwoHolders = &year.Estimate{High: 3 / y.AssumptionOf(y.Columns[0].Costs[0].Fault).Rate}
 	expectInEachFormat(t, c, "below 5", "server faults cause at most 5.")
 }
 
