@@ -163,8 +163,8 @@ func holdOf(r *facts.Run, g *facts.Grant) Hold {
 	return h
 }
 
-// HoldsByMaster returns the holds that a master granted after a failover had replaced it, and all others. It needs the
-// notes of a simulated run with a pilot, and does not set Exposed.
+// HoldsByMaster returns the holds that a master granted after a failover had replaced it, and all others. Only the
+// simulated runs of an annual estimate record the server of each grant. The field Exposed of each hold stays empty.
 func (m *Measurement) HoldsByMaster() (byOld, others []Hold) {
 	for _, g := range m.r.Grants {
 		isByOld := false

@@ -99,7 +99,7 @@ func TestAWorkerThatReturnsDuringAnOutageDoesNotLengthenIt(t *testing.T) {
 	m := healthy().with("2000 fault f1 pause-host start w2\n4000 fault f1 pause-host heal w2\n4000 fault f1 pause-host healed w2").
 		tries(2000, 13000, "w1", "refused").tries(4000, 13000, "w2", "refused").jobs(13000, 14000, 1, "w1", "w2").meter(t)
 	if lost := m.Since(Period{From: 2000 * ms, To: facts.Forever}).Lost; lost < 9*time.Second || lost > 11*time.Second {
-		t.Errorf("nobody worked for 11 s, and the outage is %s", lost)
+		t.Errorf("the outage is %s, expected 9 s to 11 s because nobody worked for 11 s", lost)
 	}
 }
 

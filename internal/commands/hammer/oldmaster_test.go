@@ -9,7 +9,8 @@ import (
 	"lockchaos/internal/testkit/testtier"
 )
 
-// sentinelYear has ten workers whose jobs take 0.3 s. The ranges in the tests surround the counts of bruteSetting.check.
+// sentinelYear returns the annual estimate for Sentinel with ten workers whose jobs take 0.3 s. The tests expect ranges
+// around the chances that brute force finds for this load.
 func sentinelYear(t *testing.T, keys int, assume ...string) *year.Year {
 	o := withYear(t, options(0, "", "sentinel"), only(assume...)...)
 	o.TTL, o.DownAfter, o.Workers, o.Keys = 5*time.Second, 10*time.Second, 10, keys

@@ -88,7 +88,7 @@ func (t *test) addViolations(ctx context.Context, x *yearLock) error {
 	if x.IsManaged {
 		return t.year.ModelFailovers(&x.Column)
 	}
-	like := likeness{x.of, x.lab.Lock.System.Sentinels > 0 && x.FindsNewMaster()}
+	like := likeness{x.of, x.followsSentinels()}
 	if t.year.builtIn[like] == nil {
 		lab, err := t.builtInLike(x)
 		if lab == nil || err != nil {
@@ -106,12 +106,18 @@ func (t *test) addViolations(ctx context.Context, x *yearLock) error {
 
 // likeness is equal for the columns that can share a built-in lock.
 type likeness struct {
-	of             *lock
-	findsNewMaster bool
+	of               *lock
+	followsSentinels bool
 }
 
-// builtInLike returns the lab of the built-in lock for the same servers, or nil. A stock go-redis waits for a dead master,
-// and causes violations when it returns. So a client that does not wait is compared with go-redis and its settings.
+// followsSentinels reports whether the client moved to the new master after a failover by Sentinels.
+func (x *yearLock) followsSentinels() bool {
+	return x.lab.Lock.System.Sentinels > 0 && x.FindsNewMaster()
+}
+
+// builtInLike returns the lab that simulates the built-in lock on the servers of x, or nil if no simulation has them.
+// If the client of x moves to the new master, the built-in lock gets our client settings. Without them, go-redis would
+// wait for the dead master, and add violations that this client cannot have.
 func (p *Plan) builtInLike(x *yearLock) (*year.Lab, error) {
 	own, text := x.lab.Lock, "single"
 	switch sys := own.System; {
@@ -123,7 +129,7 @@ func (p *Plan) builtInLike(x *yearLock) (*year.Lab, error) {
 		text = fmt.Sprint("redlock:nodes=", sys.Nodes)
 	}
 	columns, err := column.Parse([]string{text}, p.year.servers)
-	if err == nil && own.System.Sentinels > 0 && x.FindsNewMaster() {
+	if err == nil && x.followsSentinels() {
 		columns, err = column.Parse([]string{columns[0].Cures(column.LostMaster)[0].Lock}, p.year.servers)
 	}
 	if err != nil {

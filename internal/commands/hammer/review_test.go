@@ -89,7 +89,7 @@ func TestAdviceFromPercentilesNamesTheHeavierTail(t *testing.T) {
 	expectInEachFormat(t, with("p50=4s,p99=20s", 4*time.Minute), unknown+" With a heavier tail, you have 7.1 violations a year") // the advised lease
 	for _, c := range []*hammered{with("p50=4s,p99=20s", time.Hour), with("lognormal,p50=4s,p99=20s", 45*time.Second)} {
 		if text := inTerminal(t, c); strings.Contains(text, unknown) {
-			t.Errorf("the tail does not matter, or is known:\n%s", text)
+			t.Errorf("expected no sentence on a heavier tail with a lease of an hour or a named distribution:\n%s", text)
 		}
 	}
 }
@@ -102,7 +102,7 @@ func TestAResultOfRealServersSaysWhatItHasNotMeasured(t *testing.T) {
 		}
 	})
 	if page := plainWords(t, c, "html"); !strings.Contains(page, "has its clock set forward (60 s) not measured") || strings.Contains(page, "soon returns n/a untested") {
-		t.Errorf("a clock jump has a downtime, or a tested fault is called untested:\n%s", page)
+		t.Errorf("expected \"not measured\" for the downtime of a clock jump, and for the outage of a returning master:\n%s", page)
 	}
 	if err := c.result.Year.Revise([]string{"splits=30m"}, ""); err != nil {
 		t.Fatal(err)

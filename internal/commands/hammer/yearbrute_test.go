@@ -250,7 +250,7 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 		rate, each := stats.NewRate(n, tries), a.Rate*float64(cost.Times)/times // an upgrade has a cost for each machine
 		t.Logf("  %s, %s: %.1f s, %d of %d broke; the year has %.1f s and %.2f", l.text, a.Fault, sum/float64(tries), n, tries, each*cost.Without, each*cost.TwoHolders.Mean)
 		if low, high := each*cost.TwoHolders.Low, each*cost.TwoHolders.High; n > 1 && high < rate.Low || low > rate.High {
-			t.Errorf("%s, %s: the year has a chance of %.3f to %.3f", l.text, a.Fault, low, high)
+			t.Errorf("%s, %s: the estimated chance of a violation is %.3f to %.3f, but brute force finds %.3f to %.3f", l.text, a.Fault, low, high, rate.Low, rate.High)
 		}
 		minutes += times * sum / float64(tries) / 60
 		share := float64(n) / float64(tries)

@@ -21,7 +21,8 @@ type Expiry struct {
 	BetterLease time.Duration `json:"better_lease,omitempty"`
 	// WithWatchdog is what a watchdog would leave of them. It is nil if the lock has one, or if no worker pauses.
 	WithWatchdog *Estimate `json:"with_watchdog,omitempty"`
-	// HeavierTail is set if the input leaves the longest delays open, and the heavier tail of odds needs a longer lease.
+	// HeavierTail has the same figures if very long jobs and pauses are more frequent than we assume. It is nil if the
+	// user has named the distribution, or if the advised lease would stay the same.
 	HeavierTail *Expiry `json:"heavier_tail,omitempty"`
 }
 

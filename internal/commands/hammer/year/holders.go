@@ -177,11 +177,13 @@ func (l *Lab) look(a *attempt, isLater bool) error {
 	if err != nil {
 		return err
 	}
-	byOld, _ := m.HoldsByMaster()
+	var byOld []checker.Hold // chanceByOldMaster counts the violations around these holds
+	if isLater && l.mayReplaceMaster(a.fault, a.machine) {
+		byOld, _ = m.HoldsByMaster()
+	}
 	for _, start := range m.Overlapped() {
 		isNear := func(h checker.Hold) bool { return h.From-l.work() <= start && start <= h.To }
-		isCounted := isLater && l.mayReplaceMaster(a.fault, a.machine) && slices.ContainsFunc(byOld, isNear) // by chanceByOldMaster
-		if (start > a.at) == isLater && !isCounted {
+		if (start > a.at) == isLater && !slices.ContainsFunc(byOld, isNear) {
 			a.broken++
 		}
 	}
@@ -243,7 +245,8 @@ func (l *Lab) countHolders(col *Column, all []*role, assumed []Assumption, each 
 	return nil
 }
 
-// setChance weighs the chance of each role by its share.
+// setChance sets the chance that one fault causes a violation. It is the mean over all machines, such as the master and
+// its replicas.
 func (l *Lab) setChance(cost *Cost, a Assumption, all []*role, searches []*search, c *calm) {
 	var byRole []Estimate
 	for _, x := range all {

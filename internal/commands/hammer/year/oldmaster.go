@@ -9,10 +9,12 @@ import (
 	"lockchaos/checker/outage"
 )
 
-// This file estimates the violations that an old master causes after an unplanned failover. The old master serves the
-// worker on its side of a split. After the repair, it serves each worker that has waited for it, until it is demoted.
-// Those grants depend on the length of the fault and on the jobs that pile up, so we count them in the trials of the
-// downtime, which have the user's load.
+// This file estimates the violations that an old master causes after an unplanned failover. During a partition, the
+// old master still grants the lock to the worker on its side. After the repair, it grants the lock to each worker that
+// has waited for it, until a Sentinel demotes it.
+//
+// The number of those grants depends on the length of the fault and on the user's rate of jobs. The trials that measure
+// the downtime use both, so we count the grants there.
 
 // mayReplaceMaster reports whether a fault of a machine can cause an unplanned failover.
 func (l *Lab) mayReplaceMaster(kind *Fault, machine int) bool {

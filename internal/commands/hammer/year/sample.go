@@ -142,7 +142,8 @@ func (o *outcome) measure() error {
 		seconds, _ := m.Downtime(repair-last, repair)
 		o.Slope = l.share() * seconds / last.Seconds()
 	}
-	if o.hasFailedOver = m.Failovers != nil && l.mayReplaceMaster(o.fault, o.machine); o.hasFailedOver {
+	o.hasFailedOver = m.Failovers != nil && l.mayReplaceMaster(o.fault, o.machine)
+	if o.hasFailedOver {
 		o.oldGrants = oldGrantsOf(m, w)
 	}
 	o.mayBreak = m.Failovers != nil && !o.hasFailedOver || m.HasShortLease()
