@@ -13,7 +13,7 @@ builds:
     ldflags: -s -w -X lockchaos/internal/cli.release={{ .Version }} -X lockchaos/internal/engine/results.Commit={{ .ShortCommit }}
     mod_timestamp: "{{ .CommitTimestamp }}"
 
-snapshot: {version_template: 0.12.0} # as in internal/cli/main.go
+snapshot: {version_template: 0.13.0} # as in internal/cli/main.go
 
 archives:
   - wrap_in_directory: true

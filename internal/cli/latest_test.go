@@ -93,5 +93,5 @@ func TestLintAndVersion(t *testing.T) {
 	command(t, "lint", bad, unread).expect(t, results.ExitUsage, bad+":2: hosts: 0, expected 1 to 50", bad+":3: resource: ",
 		unread+`:1: unknown field "colour"`, unread+":2: ", unread+":4: ")
 	command(t, "lint", t.TempDir()).expect(t, results.ExitUsage, "is a directory")
-	command(t, "--version").expect(t, results.ExitExpected, "version 0.12.0, commit ", "\ngo1.", "\nredsync ", "\ngo-redis ")
+	command(t, "--version").expect(t, results.ExitExpected, "version 0.13.0, commit ", "\ngo1.", "\nredsync ", "\ngo-redis ")
 }

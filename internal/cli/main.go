@@ -108,7 +108,7 @@ func exitAfter(ctx context.Context, onSignal func(error) error) {
 }
 
 // release is the number of this version. For a package, the linker sets it (-ldflags -X).
-var release = "0.12.0"
+var release = "0.13.0"
 
 // version returns the release, the commit, and the versions that can change a verdict.
 func version() string {
