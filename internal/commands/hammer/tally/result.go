@@ -26,8 +26,8 @@ const (
 const Version = 1
 
 // Method rises with a release whose trials differ so much that compare must not hold its counts, cells or bugs against
-// earlier ones. ab717201 had 5.
-const Method = 6
+// earlier ones. 11c2542e had 6.
+const Method = 7
 
 // Result is a whole call. Its JSON form is File.
 type Result struct {

@@ -21,8 +21,8 @@ import (
 const Suite = "versus"
 
 // Method rises with each release whose search finds failures that the last one missed. Up to 210ee345 it was 0, and
-// in 35e96a05 it was 1. Up to 622013f7 it was 2, and in ab717201 it was 3.
-const Method = 4
+// in 35e96a05 it was 1. Up to 622013f7 it was 2, in ab717201 it was 3, and in 11c2542e it was 4.
+const Method = 5
 
 // Table has a cell for each row and each lock.
 type Table struct {
