@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"lockchaos/internal/commands/app"
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus"
 	"lockchaos/internal/engine/results"
@@ -133,7 +134,7 @@ func TestAnUpgradeTurnsNoNightRed(t *testing.T) {
 	})
 }
 
-var withBaselines = []string{"hammers/ab717201.tar.gz"}
+var withBaselines = []string{"hammers/ab717201.tar.gz", "hammers/11c2542e.tar.gz"}
 
 // The archive has the cache of a nightly job, and the copy of night.py that its users have.
 func TestAnUpgradeFailsNoNightlyJob(t *testing.T) {
@@ -154,7 +155,7 @@ func TestAnUpgradeFailsNoNightlyJob(t *testing.T) {
 
 func TestReleasedEstimatesAndFailureFilesOpen(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	eachArchive(t, withBaselines, nil, func(r released) {
+	eachArchive(t, []string{"hammers/ab717201.tar.gz"}, nil, func(r released) {
 		opensAs[savedHammer](r, "hammer*/*/"+hammer.File)
 		opensAs[versus.Comparison](r, "versus/*/versus.json")
 		for _, folder := range []string{"hammer", "hammer-local", "hammer-own", "versus"} {
@@ -163,6 +164,19 @@ func TestReleasedEstimatesAndFailureFilesOpen(t *testing.T) {
 		r.chaos(0, "one Redis is the smallest set-up", "report", "hammer/latest", "--budget", "99.9%")
 		r.chaos(0, "Availability: my-lock meets", "report", "hammer-own/latest", "--budget", "99.9%")
 		r.chaos(0, "the saved failure (partition) happened again", "replay", "failures/hammer.zip")
+	})
+}
+
+func TestReleasedCombinationsAndComparisonsOpen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	eachArchive(t, []string{"hammers/11c2542e.tar.gz"}, nil, func(r released) {
+		opensAs[versus.Comparison](r, "versus/*/versus.json")
+		opensAs[app.Comparison](r, "app-twice/*/report.json")
+		for _, folder := range []string{"hammer-combined", "versus", "app-twice"} {
+			r.printsEachFormat(folder)
+		}
+		r.chaos(0, "happened again", "replay", "failures/combination.zip")
+		r.chaos(0, "no trial had a clock jump or a restart without data alone", "report", "hammer-combined/latest", "--format", "markdown")
 	})
 }
 

@@ -90,7 +90,7 @@ func (l *lock) target() catalogue.Setup {
 
 // timesOf returns the times that suit the slowest of the locks.
 func timesOf(all []*lock, s tally.Settings) plan.Times {
-	t := plan.Times{TTL: s.TTL, Work: s.MostWork, Rest: s.Rest, Failover: cluster.DefaultDownAfter + catalogue.Election}
+	t := plan.Times{TTL: s.TTL, Work: s.MostWork, Rest: s.Rest, Workers: s.Workers, Failover: cluster.DefaultDownAfter + catalogue.Election}
 	t.Timeout = locks.DefaultReadTimeout.D()
 	for _, l := range all {
 		on := l.target()

@@ -102,6 +102,13 @@ func (m *meter) follow(r *tally.Result, dir string, jobs []*job, length time.Dur
 	}
 }
 
+// extend adds the time of rounds that only the result of the earlier ones has called for.
+func (m *meter) extend(length time.Duration) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.estimate.planned = m.past + length
+}
+
 // followYear shows the simulation of the estimate, of whose guessed time some is done. Its pace has nothing to do with
 // that of the rounds.
 func (m *meter) followYear(lock string, done, guessed time.Duration) {

@@ -132,8 +132,12 @@ func (o Options) kinds() (kinds []*catalogue.Fault, err error) {
 	if slices.Contains(kinds, catalogue.CrashWithSettings) && !slices.Contains(kinds, catalogue.Crash) {
 		kinds = slices.Insert(kinds, 0, catalogue.Crash)
 	}
-	for _, k := range catalogue.All() {
-		if slices.Contains(kinds, k.Of) && !slices.Contains(kinds, k) {
+	var selected []*catalogue.Fault
+	for _, k := range kinds {
+		selected = append(selected, k.Selects()...)
+	}
+	for _, k := range catalogue.InOrder(catalogue.Names(selected)) {
+		if !slices.ContainsFunc(kinds, k.IsLike) {
 			kinds = append(kinds, k)
 		}
 	}

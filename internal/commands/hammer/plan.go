@@ -33,6 +33,7 @@ type Plan struct {
 	workload workload.Workload
 	guards   []string // of the user, or nil
 	kinds    []*catalogue.Fault
+	controls []*catalogue.Fault // the parts of combinations, which are injected alone if a combination does no harm
 	times    plan.Times
 	locks    []*lock
 	servers  column.Settings

@@ -30,6 +30,7 @@ func (m *scripted) planRounds(o Options) error {
 	if err := m.dropKindsWithoutTarget(); err != nil {
 		return err
 	}
+	m.controls = m.controlsOf(m.kinds)
 	if err := m.fitWorkers(); err != nil {
 		return err
 	}
@@ -64,7 +65,7 @@ func (p *Plan) atLeast(ttl time.Duration) time.Duration {
 
 // has reports whether the test has an entry of the catalogue, alone or in a combination.
 func (m *scripted) has(entry *catalogue.Fault) bool {
-	return slices.ContainsFunc(m.kinds, func(k *catalogue.Fault) bool { return k.Has(entry) })
+	return slices.ContainsFunc(slices.Concat(m.kinds, m.controls), func(k *catalogue.Fault) bool { return k.Has(entry) })
 }
 
 func (l *lock) replacesServers() bool { return l.target().FailsOver || l.target().HasLeader }
@@ -78,7 +79,7 @@ func (m *scripted) dropKindsWithoutTarget() error {
 	asked := m.kinds
 	m.kinds = m.kindsWhere(m.hasTarget)
 	for i, k := range asked {
-		if !m.hasTarget(k) && (k.Combines != nil || i == 0 && len(m.kinds) == 0) {
+		if !m.hasTarget(k) && (k.Combines != nil && slices.Contains(m.named, k) || i == 0 && len(m.kinds) == 0) {
 			return input.BadValue("faults", "%s: it needs %s", k.Name, k.Lacks(m.locks[0].target()))
 		}
 	}
@@ -92,7 +93,7 @@ func (m *scripted) dropKindsWithoutTarget() error {
 }
 
 func (m *scripted) samples(l *lock) (all []sample) {
-	for _, k := range m.kinds {
+	for _, k := range slices.Concat(m.kinds, m.controls) {
 		r := round{faults: []plan.Fault{{Kind: k, Size: m.times.TTL}}}
 		if k.Alone {
 			r = m.roundOf(k, 1)
@@ -130,6 +131,7 @@ func (m *scripted) fitKinds(batch runner.Batch) error {
 		if x.scenario == nil {
 			why = "chaos does not have this fault for " + x.lock.Label()
 		}
+		m.controls = slices.DeleteFunc(m.controls, func(k *catalogue.Fault) bool { return k == x.kind })
 		if slices.Contains(m.kinds, x.kind) {
 			m.skip(x.kind, why)
 			m.kinds = m.kindsWhere(func(other *catalogue.Fault) bool { return other != x.kind })
@@ -216,7 +218,10 @@ func (m *scripted) play(ctx context.Context, t *test) error {
 	if err := m.repeatAfterBadLuck(ctx, t); err != nil {
 		return err
 	}
-	return m.tryRemedies(ctx, t)
+	if err := m.tryRemedies(ctx, t); err != nil {
+		return err
+	}
+	return m.playControls(ctx, t)
 }
 
 // playInTurn gives the same faults to each lock, with each guard. A run that gets stuck leaves its later faults to a

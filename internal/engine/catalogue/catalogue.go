@@ -72,6 +72,8 @@ type Injection struct {
 	Length time.Duration
 	// Refuses is set if only the process of a server dies. Its machine then refuses connections, instead of dropping packets.
 	Refuses bool
+	// IsSudden is set if another fault must act on the server first, so that a power loss cannot begin with a sync.
+	IsSudden bool
 }
 
 // Times are those on which the length of a fault depends.
@@ -112,7 +114,9 @@ func (f *Fault) HitsServer() bool { return !f.OfHolder && !f.OfWorker }
 func (f *Fault) SharesRow() bool { return f.Of != nil && f.Below == nil }
 
 // IsMomentOfAnother reports whether the fault differs from another only in that it comes or ends just before an acquire.
-func (f *Fault) IsMomentOfAnother() bool { return f.Of != nil && f.Leads }
+func (f *Fault) IsMomentOfAnother() bool {
+	return f.Of != nil && (f.Leads || slices.ContainsFunc(f.Combines, (*Fault).IsMomentOfAnother))
+}
 
 // Lasts reports whether the fault shares its servers with other trials, and keeps one in trouble until we repair it.
 func (f *Fault) Lasts() bool { return f.Repaired && !f.OfHolder && !f.Alone }
@@ -121,6 +125,9 @@ func (f *Fault) Lasts() bool { return f.Repaired && !f.OfHolder && !f.Alone }
 func (f *Fault) WithBareMajority() *Fault {
 	return map[*Fault]*Fault{Restart: MinorityRestart, ClockJump: MinorityClock}[f]
 }
+
+// NeedsBareMajority reports whether a minority of the servers is cut off before each hold that the fault meets.
+func (f *Fault) NeedsBareMajority() bool { return f.Has(MinorityRestart) || f.Has(MinorityClock) }
 
 // Has reports whether f is an entry, or a combination with it.
 func (f *Fault) Has(entry *Fault) bool { return f == entry || slices.Contains(f.Combines, entry) }

@@ -46,7 +46,8 @@ func TestAnUnknownFaultGetsTheNearestName(t *testing.T) {
 		"pause+pause":             "it has pause twice",
 		"pause+holder-crash":      "so they cannot be combined",
 		"crash+returning-master":  "is a variant of crash",
-		"partition+waking-master": "combines only with a fault of the holder",
+		"partition+waking-master": "needs an undisturbed failover",
+		"delay+late-command":      "combines only with a fault of the holder",
 		"crash+planned-failover":  "crash stops one",
 		"pause+crash+delay+flush": "at most 3",
 	} {
@@ -95,5 +96,23 @@ func TestOnlyAServerThatRunsIsFlushed(t *testing.T) {
 	variants := Find("crash+flush").Variants(setupOf(t, "single"))
 	if len(variants) != 1 || !slices.Equal(variants[0].Order, []*Fault{Flush, Crash}) {
 		t.Errorf("%+v", variants)
+	}
+}
+
+func TestACombinationSelectsTheVariantsOfItsParts(t *testing.T) {
+	for name, want := range map[string][]string{
+		"clock-jump+restart":        {"clock-jump+minority-restart", "minority-clock+restart"},
+		"server-pause+worker-clock": {"waking-master+worker-clock"},
+		"pause+crash":               {"pause+returning-master"},
+		"partition+crash":           nil,
+		"pause+flush":               nil,
+	} {
+		f := Find(name)
+		if got := Names(f.Selects()); !slices.Equal(got, want) {
+			t.Errorf("%s selects %v, expected %v", name, got, want)
+		}
+		if slices.ContainsFunc(f.Selects(), func(variant *Fault) bool { return variant.Of != f || !variant.SharesRow() }) {
+			t.Errorf("a variant of %s has another row", name)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package catalogue
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -42,11 +43,54 @@ func combine(parts []*Fault) (*Fault, error) {
 			}
 		}
 	}
+	if usual := usualForms(parts); !slices.Equal(usual, parts) {
+		f.Of, _ = combine(usual) // it is no variant if those conflict
+	}
 	f.Title, f.Noun = strings.Join(names, " + "), "combination of "+plural.List(nouns, "and")
-	f.About = "These faults are injected while one worker holds the lock, in every possible order. " + strings.Join(abouts, " ")
+	f.About = "These faults are injected while one worker holds the lock, in each order in which all of them can take effect. " + strings.Join(abouts, " ")
 	f.appliesTo = func(on Setup) bool { return f.Lacks(on) == "" }
 	known, _ := combinations.LoadOrStore(f.Name, f)
 	return known.(*Fault), nil
+}
+
+// usualForms replaces each entry that is a variant of another by that one.
+func usualForms(parts []*Fault) (all []*Fault) {
+	for _, p := range parts {
+		all = append(all, cmp.Or(p.Of, p))
+	}
+	return all
+}
+
+// Selects returns the variants that the name of a fault also selects. Those of a combination have a variant in place of
+// one of its entries.
+func (f *Fault) Selects() (all []*Fault) {
+	for _, variant := range All() {
+		if variant.Of == f {
+			all = append(all, variant)
+		} else if combined := f.With(variant); combined != nil {
+			all = append(all, combined)
+		}
+	}
+	return all
+}
+
+// With returns a combination with a variant in place of one of its entries. It returns nil if f lacks that entry, or if
+// the variant conflicts with another.
+func (f *Fault) With(variant *Fault) *Fault {
+	i := slices.Index(f.Combines, variant.Of)
+	if i < 0 {
+		return nil
+	}
+	combined, _ := combine(slices.Replace(slices.Clone(f.Combines), i, i+1, variant))
+	return combined
+}
+
+// Controls returns each entry of a combination, and each variant of them that looks for a second holder. Injected
+// alone, they show whether one entry prevents the harm of another.
+func (f *Fault) Controls() []*Fault {
+	return slices.DeleteFunc(All(), func(p *Fault) bool {
+		return p == CrashWithSettings || !slices.Contains(f.Combines, p) && !slices.Contains(f.Combines, p.Of)
+	})
 }
 
 // conflict says why two entries cannot act on the same hold of any lock, or returns "".
@@ -63,17 +107,27 @@ func conflict(a, b *Fault) string {
 			return fmt.Sprintf("%s differs only in the client's settings, so it cannot be combined. Use %s, and give the lock its settings", one.Name, Crash.Name)
 		case one.Of == other:
 			return fmt.Sprintf("%s is a variant of %s. Separate them with a comma", one.Name, other.Name)
-		case one.Leads && one != PlannedFailover && !other.OfHolder:
+		case one == LateCommand && !other.OfHolder:
 			return fmt.Sprintf("%s needs healthy servers until its worker has the lock, so it combines only with a fault of the holder", one.Name)
+		case one.IsMomentOfAnother() && !other.fitsIntoFailover():
+			return fmt.Sprintf("%s needs an undisturbed failover, but %s would take a server away or begin too early", one.Name, other.Name)
 		case one.Moves && other.Moves:
 			return "a managed Redis can fail over only once in a run"
 		case one.changesRoles() && other.Stops && other.HitsServer():
 			return fmt.Sprintf("%s needs servers that run, but %s stops one", one.Name, other.Name)
+		case one == LaggingCrash && other.NeedsBareMajority():
+			return fmt.Sprintf("%s needs the first holder, but %s waits for the second", one.Name, other.Name)
 		case one == ClockSkew && other == WorkerClock:
 			return fmt.Sprintf("%s already sets the clock of a worker", one.Name)
 		}
 	}
 	return ""
+}
+
+// fitsIntoFailover reports whether an entry can wait for a holder that gets its lock during a failover, and leaves the
+// servers their roles.
+func (f *Fault) fitsIntoFailover() bool {
+	return !f.Leads && (!f.HitsServer() || !f.Stops && !f.Replaces && f.before == nil)
 }
 
 // changesRoles reports whether the fault makes a running server hand its part over to another.

@@ -107,8 +107,8 @@ var (
 			return []spec{{Kind: "restart-node", Nodes: i.Servers, Down: locks.Duration(i.On.Down)}}
 		},
 	}
-	// PowerLoss begins with a sync, and cuts the power at its end. That cannot keep a server down, or wait long for the
-	// next acquire. An empty restart, which loses the same lock, then stands for it.
+	// PowerLoss begins with a sync, and cuts the power at its end. That cannot keep a server down, wait long for the
+	// next acquire, or follow each other fault. An empty restart, which loses the same lock, then stands for it.
 	PowerLoss = &Fault{
 		Name: "power-loss", stored: "loses-power", Title: "a server loses power", Noun: "power loss", Did: "lost power",
 		About:  "A server that stores the lock loses the writes that it has not synced to disk, and restarts.",
@@ -117,7 +117,7 @@ var (
 			switch {
 			case i.On.SyncsEachWrite:
 				return RestartWithDisk.parts(i)
-			case i.On.Down > 0, i.Times.Work > faults.Unsynced/4:
+			case i.On.Down > 0, i.Times.Work > faults.Unsynced/4, i.IsSudden:
 				return Restart.parts(i)
 			}
 			return []spec{{Kind: "power-loss", Nodes: i.Servers, For: locks.Duration(faults.Unsynced)}}

@@ -29,6 +29,14 @@ func InOrder(names []string) []*Fault {
 	return all
 }
 
+// Names returns the name of each fault.
+func Names(all []*Fault) (names []string) {
+	for _, f := range all {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
 // FindStored returns the entry whose row has an ID in versus.json, or nil.
 func FindStored(id string) *Fault { return entry(func(f *Fault) bool { return f.Stored() == id }) }
 
@@ -74,9 +82,5 @@ func unknown(name string, others []string) error {
 	if _, isOfScenario := faults.Find(name); isOfScenario && ofScenarios[name] != nil {
 		return fmt.Errorf("%q can only be used in a scenario file: did you mean %s?", name, ofScenarios[name].Name)
 	}
-	var names []string
-	for _, f := range All() {
-		names = append(names, f.Name)
-	}
-	return fmt.Errorf("%q%s", name, nearest.Instead(name, append(names, others...)))
+	return fmt.Errorf("%q%s", name, nearest.Instead(name, append(Names(All()), others...)))
 }

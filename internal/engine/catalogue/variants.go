@@ -24,22 +24,19 @@ func (f *Fault) Variants(on Setup) (all []Variant) {
 	if f.Combines == nil {
 		return []Variant{{Order: []*Fault{f}}}
 	}
-	mayCutMinority := f.Has(Partition) && on.HasMinority && !f.Has(MinorityRestart) && !f.Has(MinorityClock)
+	mayCutMinority := f.Has(Partition) && on.HasMinority && !f.NeedsBareMajority()
 	for _, second := range subsets(slices.DeleteFunc(slices.Clone(f.Combines), func(p *Fault) bool { return !p.mayHitSecond(on) })) {
 		for _, order := range orders(f.Combines) {
-			v := Variant{Order: order, OnSecond: second}
-			if !v.works(on) {
-				continue
-			}
 			if mayCutMinority && order[0] == Partition && !slices.Contains(second, Partition) {
 				all = append(all, Variant{Order: order, OnSecond: second, CutsMinority: true})
 			}
-			all = append(all, v)
-			if on.Second == "" && order[0] == Partition { // only that worker can take a lost lock. One of the two is not the holder
+			all = append(all, Variant{Order: order, OnSecond: second})
+			if on.Second == "" && beginsWithPartition(order) { // only that worker can take a lost lock. One of the two is not the holder
 				all = append(all, Variant{Order: order, Stays: scenario.HostName(0)}, Variant{Order: order, Stays: scenario.HostName(1)})
 			}
 		}
 	}
+	all = slices.DeleteFunc(all, func(v Variant) bool { return !v.works(on) })
 	slices.SortStableFunc(all, func(a, b Variant) int { return a.rank() - b.rank() })
 	return all
 }
@@ -59,20 +56,56 @@ func (f *Fault) mayHitSecond(on Setup) bool {
 	return on.Second != "" && f.hasTarget() && !f.Leads && f != LaggingCrash && !(f.Queries && on.HasReplicas)
 }
 
-// works reports whether each entry finds its server in a state that it can change.
+// beginsWithPartition ignores the entries that cannot follow a partition.
+func beginsWithPartition(order []*Fault) bool {
+	i := slices.IndexFunc(order, func(f *Fault) bool { return f != Reset && f != Delay })
+	return i >= 0 && order[i] == Partition
+}
+
+// works reports whether each entry finds its target in a state that it can change, and in which it can prove that.
 func (v Variant) works(on Setup) bool {
 	hitsFirst := false
 	for i, then := range v.Order {
-		isOnSecond := slices.Contains(v.OnSecond, then)
-		hitsFirst = hitsFirst || then.hasTarget() && !isOnSecond
-		for _, first := range v.Order[:i] {
-			sharesServer := first.hasTarget() && then.hasTarget() && slices.Contains(v.OnSecond, first) == isOnSecond
-			if sharesServer && (first.Stops && (then.Stops || then.Queries) || first == Evict && then.Stops) {
-				return false
-			}
+		hitsFirst = hitsFirst || then.hasTarget() && !slices.Contains(v.OnSecond, then)
+		if slices.ContainsFunc(v.Order[:i], func(first *Fault) bool { return v.defeats(first, then, on) }) {
+			return false
 		}
 	}
 	return hitsFirst || v.OnSecond == nil || !on.HasVotes // independent servers are alike
+}
+
+// defeats reports whether an entry keeps a later one from taking effect.
+func (v Variant) defeats(first, then *Fault, on Setup) bool {
+	switch {
+	case then.IsMomentOfAnother(): // it begins before the acquire
+		return !first.OfHolder
+	case first.IsMomentOfAnother(), first == Partition && v.CutsMinority: // it is over when the hold begins
+		return false
+	case then == Delay:
+		return first.blocksLinks(on)
+	case then == Reset:
+		return first.blocksLinks(on) || first.Stops && first.HitsServer() || first == HolderCrash
+	case then == WorkerClock:
+		return first == HolderCrash
+	}
+	return v.shareServer(first, then) && (first.Stops && (then.Stops || then.Queries) || first == Evict && then.Stops)
+}
+
+func (v Variant) shareServer(a, b *Fault) bool {
+	return a.hasTarget() && b.hasTarget() && slices.Contains(v.OnSecond, a) == slices.Contains(v.OnSecond, b)
+}
+
+// blocksLinks reports whether a worker gets no answer from a server while the fault lasts.
+func (f *Fault) blocksLinks(on Setup) bool {
+	keepsServerAway := f.Stops && f.HitsServer() && (f.Repaired || f.Moves || on.Down > 0)
+	return keepsServerAway || f.Silences || f == CutOff || f == LateWrite
+}
+
+// IsSudden returns Injection.IsSudden. A power loss that begins before the acquire leaves the holder no connection to
+// reset, and needs a server whose clock times its syncs as usual.
+func (v Variant) IsSudden(on Setup) bool {
+	hasOnlyConnection := !on.HasVotes && !slices.Contains(v.OnSecond, PowerLoss)
+	return slices.Contains(v.Order, Reset) && hasOnlyConnection || slices.Contains(v.Order, ClockSkew) && v.shareServer(PowerLoss, ClockSkew)
 }
 
 func orders(entries []*Fault) (all [][]*Fault) {

@@ -52,9 +52,11 @@ func kindsOf(tries tally.Cell) []*catalogue.Fault {
 }
 
 // nouns lists the kinds of some tries.
-func nouns(tries tally.Cell) string {
+func nouns(tries tally.Cell) string { return oneOf(kindsOf(tries)) }
+
+func oneOf(kinds []*catalogue.Fault) string {
 	var all []string
-	for _, k := range kindsOf(tries) {
+	for _, k := range kinds {
 		all = append(all, k.One())
 	}
 	return anyOf(all)
@@ -64,13 +66,16 @@ func nouns(tries tally.Cell) string {
 func (t table) nounsWithLease(tries tally.Cell) string {
 	var all []string
 	for _, k := range kindsOf(tries) {
+		if k.Combines != nil && slices.Contains(t.r.Kinds(), k.Of) { // the note of its cell names the variant
+			k = k.Of
+		}
 		noun := k.One()
 		if t.hasLongerLease(k) {
 			noun += " (tested with a lease of " + duration.Exact(t.r.Settings.LaggingTTL) + ")"
 		}
 		all = append(all, noun)
 	}
-	return anyOf(all)
+	return anyOf(slices.DeleteFunc(all, seenBefore()))
 }
 
 func anyOf(all []string) string {
@@ -101,9 +106,14 @@ func (t table) onLockAlone() string {
 		sentences = append(sentences, words)
 	}
 	for _, l := range t.sound() {
-		if lost := t.lockTries(l).LockLost(); !hadTwoHolders(l) && len(lost) > 0 {
+		hasReservations := slices.ContainsFunc(t.r.Kinds(), func(k *catalogue.Fault) bool { return t.r.Reservations(l, k).Any() })
+		switch lost := t.lockTries(l).LockLost(); {
+		case hadTwoHolders(l):
+		case len(lost) > 0:
 			sentences = append(sentences, fmt.Sprintf("With %s, a server gave the lock to a second worker after %s. Only lucky timing prevented a violation.", l.Name, nouns(lost)))
-		} else if !hadTwoHolders(l) {
+		case hasReservations:
+			sentences = append(sentences, fmt.Sprintf("With %s, no trial had two holders%s. That leaves out the cases in the notes below the table.", l.Name, t.priceOf(t.lockTries(l))))
+		default:
 			sentences = append(sentences, fmt.Sprintf("With %s, mutual exclusion held%s.", l.Name, t.priceOf(t.lockTries(l))))
 		}
 	}

@@ -14,12 +14,6 @@ import (
 
 // This file words the cell of a fault, with its conditions.
 
-// moments returns the kinds that share the row of a kind, itself first.
-func (t table) moments(l *tally.Lock, k *catalogue.Fault) []*catalogue.Fault {
-	worse := slices.DeleteFunc(t.r.Kinds(), func(m *catalogue.Fault) bool { return m.Of != k || !m.SharesRow() || !l.Applies(m) })
-	return append([]*catalogue.Fault{k}, worse...)
-}
-
 // faultCell shows the worst outcome of all moments of a fault.
 func (t table) faultCell(l *tally.Lock, k *catalogue.Fault) cell {
 	if !l.Applies(k) {
@@ -28,7 +22,7 @@ func (t table) faultCell(l *tally.Lock, k *catalogue.Fault) cell {
 	// An untested moment may hide two holders, so no good outcome stands for it.
 	order := slices.Insert(slices.Clone(tally.WorstFirst), slices.Index(tally.WorstFirst, trial.Back), trial.Untested)
 	rank := func(m *catalogue.Fault) int { return slices.Index(order, l.Cell(m).Worst()) }
-	m := slices.MinFunc(t.moments(l, k), func(a, b *catalogue.Fault) int { return rank(a) - rank(b) })
+	m := slices.MinFunc(t.r.Moments(l, k), func(a, b *catalogue.Fault) int { return rank(a) - rank(b) })
 	worst := l.Cell(m).Worst()
 	tries := l.Cell(m).Deciding(worst).With(worst)
 	c := t.outcomeCell(worst, tries)
@@ -38,6 +32,25 @@ func (t table) faultCell(l *tally.Lock, k *catalogue.Fault) cell {
 	c.kind, c.outcome, c.Notes = m, worst, t.conditionsOf(l, m, tries)
 	if lost := l.Cell(m).LockLost(); len(lost) > 0 && (worst == trial.Back || worst == trial.Held) {
 		c.Text, c.Tone, c.Notes = "lock lost", bad, []string{lost[0].Condition}
+		return c
+	}
+	return withReservations(c, t.r.Reservations(l, k))
+}
+
+// withReservations keeps a combination from reading safer than its parts.
+func withReservations(c cell, x tally.Reservations) cell {
+	isGood := c.outcome == trial.Back || c.outcome == trial.Held
+	switch {
+	case c.outcome == trial.Untested:
+	case x.Masked != nil:
+		c.Notes = append(c.Notes, "Not safe: by itself, "+oneOf(x.Masked)+" gives the lock to a second worker. Combined with the other faults, it did not.")
+		if isGood {
+			c.Text, c.Tone = "masked", unclear
+		}
+	case x.Unchecked != nil:
+		c.Notes = append(c.Notes, "One fault may have prevented the harm of another, because no trial had "+oneOf(x.Unchecked)+" alone.")
+	case x.Uncombined != nil:
+		c.Notes = append(c.Notes, "Not tested with "+oneOf(x.Uncombined)+", which cannot be combined with the other faults.")
 	}
 	return c
 }
@@ -74,15 +87,15 @@ func (t table) conditionsOf(l *tally.Lock, k *catalogue.Fault, tries tally.Cell)
 		if work := l.Cell(k).WorstWork(); work == trial.Down || work == trial.Stuck {
 			all = append(all, "The lock was also "+string(work)+".")
 		}
-	case broke && k == catalogue.ReturningMaster && all == nil:
+	case broke && k.Has(catalogue.ReturningMaster) && all == nil:
 		all = append(all, fmt.Sprintf("Violated only by a worker that uses the old master. Lease %s, down-after %s.", duration.Exact(t.r.Settings.ReturningTTL), duration.Exact(l.DownAfter)))
 	case !broke && k.Has(catalogue.Evict) && l.NoEviction:
 		all = append(all, "Redis refused writes. To let it evict, add :maxmemory=1gb:maxmemory-policy=allkeys-lru to the lock.")
 	case k == catalogue.LaggingCrash && tries[0].Outcome == trial.Down && tries[0].Saw == "":
 		all = append(all, "Jobs were late until the replicas had caught up.")
-	case broke && k.Of != nil && k.Of.WithBareMajority() == k && l.Voters > 0:
+	case broke && k.NeedsBareMajority() && l.Voters > 0:
 		all = append(all, fmt.Sprintf("Violated only if the holder has the lock on just %s of the %s servers.", inWords(l.Voters/2+1), inWords(l.Voters)))
-	case k.Of != nil && k.Of.WithBareMajority() == k:
+	case k.NeedsBareMajority():
 		all = append(all, "Seen only if a minority of the servers was unreachable just before.")
 	case l.SparesSentinel && l.HasOwnTimeouts && tries[0].Outcome == trial.Back && (k == catalogue.Crash || k == catalogue.ServerPause):
 		all = append(all, "A worker that was connected to the Sentinel on that machine is down for minutes.")

@@ -100,7 +100,7 @@ func (t searched) cell(l *tally.Lock, k *catalogue.Fault) cell {
 			c.Text = "bug"
 		}
 	case c.Tone == bad:
-	case slices.ContainsFunc(t.moments(l, k), func(m *catalogue.Fault) bool { return t.remark(l, m).IsOpen }):
+	case slices.ContainsFunc(t.r.Moments(l, k), func(m *catalogue.Fault) bool { return t.remark(l, m).IsOpen }):
 		c = untestedCell
 	case isUnmeasured && len(trials.Where(isSearched)) > 0:
 		c.Text, c.Tone = "one holder", ""

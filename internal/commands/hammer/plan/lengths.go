@@ -54,7 +54,7 @@ func (f Fault) lasts(k *catalogue.Fault, t Times) time.Duration {
 	case k.Replaces && t.WatchesApart && !f.Kind.Alone: // the next fault waits for its failover
 		_, most := t.watch(k)
 		return f.throughHold(k, size, hold) + min(2*t.Failover, most)
-	case k.Of != nil && k.Of.WithBareMajority() == k:
+	case k.NeedsBareMajority():
 		return t.cut() + f.throughHold(k.Of, size, hold)
 	}
 	return f.throughHold(k, size, hold)

@@ -15,6 +15,7 @@ type Times struct {
 	TTL time.Duration
 	// Work is the longest work of a holder, and Rest the time until its next try.
 	Work, Rest time.Duration
+	Workers    int
 	// Timeout is the longest time for which a client waits for a silent server, as far as we know.
 	Timeout time.Duration
 	// Failover is the time after which the slowest lock has replaced a server. Restart is the longest time that a
@@ -40,6 +41,12 @@ func (t Times) latestMoment() time.Duration { return t.Hold() - t.TTL/2 }
 // cut is the longest time for which a minority is cut off. It outlasts one try of redsync, which would otherwise
 // reach the minority with a retry.
 func (t Times) cut() time.Duration { return max(t.TTL/5, 320*time.Millisecond).Round(time.Millisecond) }
+
+// provableLatency keeps the proof of a delay within a fifth of the lease. The proof sends a PING for one worker after the
+// other, and the holder and the later entries of a combination wait for it.
+func (t Times) provableLatency() time.Duration {
+	return max(time.Millisecond, (t.TTL / time.Duration(10*max(1, t.Workers))).Round(time.Millisecond))
+}
 
 // lag is how long the replica behind an address gets nothing. The first lease of that time ends a lock that the replica
 // still has. The failover then meets the next holder. A lock that waits for its replica has none until the lag is over.

@@ -7,6 +7,7 @@ import (
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 )
 
@@ -76,6 +77,8 @@ func (s *script) injection(k *catalogue.Fault) catalogue.Injection {
 	switch {
 	case s.OnFollower || slices.Contains(s.OnSecond, k):
 		i.Servers = []string{s.on.Second}
+	case s.OnSecond != nil && s.on.HasVotes: // after an earlier entry, the first server with the lock may be the second one
+		i.Servers = []string{scenario.NodeName(0)}
 	case s.on.HasLeader:
 		i.Servers = []string{faults.Leader}
 	case s.on.HasSentinel && s.IsWatched && k.Stops && k.Repaired && !k.Queries:
@@ -83,6 +86,7 @@ func (s *script) injection(k *catalogue.Fault) catalogue.Injection {
 	}
 	// In a stretched trial, workers that wait for a dead master or its Sentinel would miss a lost lock.
 	i.Refuses = !s.IsWatched && (s.on.HasSentinel || k == catalogue.LaggingCrash)
+	i.IsSudden = s.IsSudden(s.on)
 	switch {
 	case takesTurns(s.Kind):
 		i.Worker = w1
@@ -96,7 +100,7 @@ func (s *script) injection(k *catalogue.Fault) catalogue.Injection {
 func (s *script) prepare(k *catalogue.Fault) {
 	i := s.injection(k)
 	switch {
-	case k == catalogue.Partition && s.CutsMinority, k.Of != nil && k.Of.WithBareMajority() == k:
+	case k == catalogue.Partition && s.CutsMinority, k.NeedsBareMajority():
 		s.cutMinority(i)
 	case k == catalogue.LaggingCrash: // a later cut could leave the replicas the lock of an earlier holder, which would block the new master
 		s.Moment /= 4 // the failover needs most of the hold
@@ -161,6 +165,9 @@ func (s *script) strike(k *catalogue.Fault) {
 	parts := k.Parts(i)
 	first := &parts[0]
 	first.Strikes = true
+	if k == catalogue.Delay && s.Kind != k {
+		first.Latency = min(first.Latency, duration(s.t.provableLatency()))
+	}
 	switch {
 	case s.leads(k):
 		parts = s.ahead(k, i, parts)
@@ -231,6 +238,9 @@ func (s *script) keepFromWriting(k *catalogue.Fault, parts []spec) {
 func (s *script) inHold(k *catalogue.Fault, part *spec) {
 	part.From = s.meetsHold()
 	part.Settle = s.on.HasSentinel && k.HitsServer() && (k.Stops || k.Replaces) && !k.Queries && k != catalogue.LaggingCrash
+	if s.Kind != k && !k.Repaired { // another entry may keep a server away for longer than this one would wait
+		part.Settle = false
+	}
 	if k.Repaired {
 		s.untilWorkResumes(k, part)
 	}
@@ -239,7 +249,7 @@ func (s *script) inHold(k *catalogue.Fault, part *spec) {
 	case s.IsWatched && k == catalogue.PlannedFailover && s.Kind == k && part.Nodes == nil: // at a step, a holder would wait for the whole failover
 		part.From = faults.At(s.At)
 	case !s.IsWatched:
-		if !s.followsTurn {
+		if !s.followsTurn && !takesTurns(s.Kind) { // otherwise an earlier part stretches the hold
 			part.Work = s.stretch()
 		}
 		if s.Kind == k {
@@ -250,20 +260,22 @@ func (s *script) inHold(k *catalogue.Fault, part *spec) {
 
 // untilWorkResumes lets the fault of a server last until another worker has worked, or if its outage counts, each worker.
 // A failover may need a second election, so it gets twice its time. The timeouts of a silent server already leave that room.
+// All entries of a combination get the same time, because the repair of one may need the servers that another keeps away.
 func (s *script) untilWorkResumes(k *catalogue.Fault, part *spec) {
 	t := s.t
 	part.Watch = s.IsWatched || s.Kind.OfHolder
 	linger, longest := t.linger(), max(part.For.D(), t.Hold())
 	if part.Watch {
-		linger, longest = t.watch(k)
+		linger, longest = t.watch(s.Kind)
 	}
 	if s.on.HasSentinel && k == catalogue.ServerPause { // a worker that writes again has left it. A dial to a dead one may still be under way
 		linger = min(linger, t.linger()+t.Rest)
 	}
 	if s.on.FailsOver || s.on.HasLeader {
 		election := t.Failover + grace + t.Work
-		_, watched := t.watch(k)
-		if watched += election; !k.Silences {
+		_, watched := t.watch(s.Kind)
+		watched += election
+		if !s.Kind.Silences {
 			watched += election
 		}
 		longest = max(watched, longest+2*election) // if nobody works, a stretched trial shows an outage, too
@@ -286,6 +298,7 @@ func (s *script) follow(k *catalogue.Fault, i catalogue.Injection) {
 			release := faults.Point{Host: faults.Holder, Do: history.Release, Before: !s.IsWatched, Nth: 1}
 			s.after = append(s.after, from(faults.On(release).StartingAt(s.At+time.Millisecond), k.Parts(i))...)
 		}
+	case s.Kind.Has(catalogue.Delay): // a reset would break the PINGs that prove the delay
 	case s.IsWatched && s.on.HasReplicas && (k == catalogue.Crash || k == catalogue.CrashWithSettings):
 		// Some clients recover from a failover only if their connection lasts until the promotion.
 		i.Worker = w2

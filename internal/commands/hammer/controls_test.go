@@ -1,0 +1,93 @@
+package hammer
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"lockchaos/internal/commands/hammer/answer"
+	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/results"
+	"lockchaos/internal/testkit/testtier"
+)
+
+// cellOf returns the text of a row for the only lock of a test.
+func cellOf(t *testing.T, c *hammered, faults string) string {
+	t.Helper()
+	cells := answer.Cells(c.result)
+	i := slices.IndexFunc(cells, func(x results.Cell) bool { return x.Row == strings.ReplaceAll(faults, "+", " + ") })
+	if i < 0 {
+		t.Fatalf("%s has no row:\n%s", faults, said(t, c))
+	}
+	return cells[i].Text
+}
+
+func TestACombinationIsNoSaferThanItsParts(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	for _, x := range []struct{ lock, faults, cell, says string }{
+		{"redlock", "clock-jump+restart", "two holders", "on just three of the five servers"},
+		{"redlock", "restart+reset", "two holders", "on just three of the five servers"},
+		{"sentinel", "server-pause+worker-clock", "two holders", "mutual exclusion was violated"},
+		{"single", "pause+crash", "down", "Not safe: by itself, a pause gives the lock to a second worker"},
+		{"sentinel", "cut-off+planned-failover", "masked", "Not safe: by itself, a planned failover"},
+		{"single", "partition+delay", "down", "mutual exclusion held"},
+		{"single", "crash+reset", "down", "mutual exclusion held"},
+		{"single", "clock-skew+power-loss", "two holders", "mutual exclusion was violated"},
+	} {
+		t.Run(x.lock+"/"+x.faults, func(t *testing.T) {
+			t.Parallel()
+			o := unguarded(x.faults, x.lock)
+			o.Workers = 3
+			c, _ := simulated(t, o, nil)
+			expect(t, c, results.ExitExpected, x.says)
+			if got := cellOf(t, c, x.faults); got != x.cell {
+				t.Errorf("the cell is %q, expected %q", got, x.cell)
+			}
+		})
+	}
+}
+
+// drawCombination returns a call with two or three faults that hammer accepts.
+func drawCombination(rng *rand.Rand) Options {
+	locks := []string{"single", "single:watchdog=true", "redsync-single", "sentinel", "sentinel:wait=1", "redlock", "redlock:hardened"}
+	for {
+		entries := catalogue.All()
+		rng.Shuffle(len(entries), func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
+		o := unguarded(strings.Join(catalogue.Names(entries[:2+rng.IntN(2)]), "+"), locks[rng.IntN(len(locks))])
+		o.TTL = []time.Duration{0, 2 * time.Second, 8 * time.Second, 30 * time.Second}[rng.IntN(4)]
+		o.Work = []string{"20ms", "200ms", "50ms-400ms"}[rng.IntN(3)]
+		o.Workers, o.Seed = 3+rng.IntN(4), rng.Int64N(1000)
+		if _, err := New(o); err == nil {
+			return o
+		}
+	}
+}
+
+// Promise: an accepted combination is tested, and never reads safe if one of its parts gives two holders.
+func TestDrawnCombinationsAreTestedAndHideNoHarm(t *testing.T) {
+	testtier.In(t, testtier.Main, testtier.Hammer)
+	for i := range testtier.Size(testtier.Hammer, 6, 300) {
+		o := drawCombination(rand.New(rand.NewPCG(uint64(*firstSeed), uint64(i))))
+		t.Run(fmt.Sprintf("%s %s ttl=%s work=%s workers=%d seed=%d", o.Locks[0], o.Faults[0], o.TTL, o.Work, o.Workers, o.Seed), func(t *testing.T) {
+			t.Parallel()
+			c, _ := simulated(t, o, nil)
+			cell, text := cellOf(t, c, o.Faults[0]), strings.Join(strings.Fields(said(t, c)), " ")
+			if cell == "untested" || c.Describe().Count(results.Unanswered) > 0 {
+				t.Fatalf("the combination is not tested:\n%s", said(t, c))
+			}
+			if cell == "two holders" || cell == "lock lost" {
+				return
+			}
+			o.Faults = strings.Split(o.Faults[0], "+")
+			parts, _ := simulated(t, o, nil)
+			isHarmful := func(k *catalogue.Fault) bool { return parts.result.Locks()[0].Rate(k).N > 0 }
+			readsSafe := cell == "ok" || strings.Contains(text, "mutual exclusion held") || !strings.Contains(text, "Not safe: by itself")
+			if readsSafe && slices.ContainsFunc(parts.result.Kinds(), isHarmful) {
+				t.Errorf("the combination reads safer than its parts:\n%s\n%s", said(t, c), said(t, parts))
+			}
+		})
+	}
+}

@@ -1,0 +1,56 @@
+package tally
+
+import (
+	"slices"
+
+	"lockchaos/checker/trial"
+	"lockchaos/internal/engine/catalogue"
+)
+
+// This file compares a combination of faults with its parts.
+
+// Moments returns the kinds that count in the row of a kind, itself first.
+func (r *Result) Moments(l *Lock, k *catalogue.Fault) []*catalogue.Fault {
+	worse := slices.DeleteFunc(r.Kinds(), func(m *catalogue.Fault) bool { return m.Of != k || !m.SharesRow() || !l.Applies(m) })
+	return append([]*catalogue.Fault{k}, worse...)
+}
+
+// Survived reports whether k is a combination with a row of its own, in which a lock had no second holder.
+func (r *Result) Survived(l *Lock, k *catalogue.Fault) bool {
+	hasBroken := func(m *catalogue.Fault) bool { return l.Cell(m).Worst() == trial.Broke }
+	return k.Combines != nil && l.Applies(k) && !slices.Contains(r.Kinds(), k.Of) && !slices.ContainsFunc(r.Moments(l, k), hasBroken)
+}
+
+// Reservations are the reasons why a combination that a lock has survived does not show that the lock is safe. Each has
+// entries of the catalogue.
+type Reservations struct {
+	// Masked has those that gave the lock to a second worker when they were injected alone.
+	Masked []*catalogue.Fault
+	// Uncombined has the variants that no trial has had together with the other faults.
+	Uncombined []*catalogue.Fault
+	// Unchecked has the parts that no trial has had alone.
+	Unchecked []*catalogue.Fault
+}
+
+// Any reports whether there is a reservation.
+func (x Reservations) Any() bool { return len(x.Masked)+len(x.Uncombined)+len(x.Unchecked) > 0 }
+
+// Reservations returns none unless the lock has survived a combination.
+func (r *Result) Reservations(l *Lock, k *catalogue.Fault) (x Reservations) {
+	if !r.Survived(l, k) {
+		return x
+	}
+	kinds := r.Kinds()
+	isTested := func(f *catalogue.Fault) bool { return f != nil && l.Cell(f).Worst() != trial.Untested }
+	for _, part := range k.Controls() {
+		switch alone := l.Cell(part); {
+		case alone.Worst() == trial.Broke || len(alone.LockLost()) > 0:
+			x.Masked = append(x.Masked, part)
+		case k.Has(part) && !isTested(part):
+			x.Unchecked = append(x.Unchecked, part)
+		case !k.Has(part) && slices.Contains(kinds, part) && l.Applies(part) && !isTested(k.With(part)):
+			x.Uncombined = append(x.Uncombined, part)
+		}
+	}
+	return x
+}
