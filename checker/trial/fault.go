@@ -162,7 +162,8 @@ func (j *Judge) leads(f *fault) bool {
 	if f.delaysCommand() {
 		return true
 	}
-	isFollowed := strike != f.parts[len(f.parts)-1] && len(f.strikes()) == 1 // a later part lets a worker dial a dead master
+	later := f.parts[slices.Index(f.parts, strike)+1:]
+	isFollowed := len(later) > 0 && !slices.Contains(f.strikes(), later[0]) // that part lets a worker dial a dead master
 	mayLead := strike.Does(history.StopsNode, history.ReplacesMaster, history.CutsLinks) || isFollowed && strike.Does(history.EndsNode)
 	if f.hold() != Stretched || f.movesAddress() || !mayLead {
 		return false

@@ -307,7 +307,7 @@ func (m *scripted) repeatAfterBadLuck(ctx context.Context, t *test) error {
 				r = m.roundOf(k, t.played)
 			}
 			jobs := slices.DeleteFunc(m.jobsOf(r), func(j *job) bool {
-				return !m.hadBadLuck(t.counted(j.lock).Cell(k)) && !lacksBareMajority(k, t.counted(j.lock).Cell(k), repeats)
+				return !m.hadBadLuck(k, t.counted(j.lock).Cell(k)) && !lacksBareMajority(k, t.counted(j.lock).Cell(k), repeats)
 			})
 			if len(jobs) == 0 || ctx.Err() != nil {
 				break
@@ -328,9 +328,11 @@ func lacksBareMajority(k *catalogue.Fault, trials tally.Cell, repeats int) bool 
 
 // hadBadLuck reports whether a cell is untested for a reason that another trial may not have. Its holder had more than a
 // bare majority or came too late for the old master, or all other workers were still at work that had outlasted their lease.
-func (m *scripted) hadBadLuck(trials tally.Cell) bool {
+// In a combination, one fault may also have kept a competing worker away until the hold had ended.
+func (m *scripted) hadBadLuck(k *catalogue.Fault, trials tally.Cell) bool {
 	missed := trials.Where(func(t tally.Trial) bool {
-		return t.Reason == trial.NotBare || t.Reason == trial.MissedMoment || t.Reason == trial.NoRival && m.settings.MostWork > m.settings.TTL
+		cameTooLate := t.Reason == trial.MissedMoment || t.Reason == trial.HoldEnded && k.Combines != nil
+		return t.Reason == trial.NotBare || cameTooLate || t.Reason == trial.NoRival && m.settings.MostWork > m.settings.TTL
 	})
 	return len(missed) > 0 && trials.Worst() == trial.Untested
 }

@@ -110,7 +110,7 @@ func conflict(a, b *Fault) string {
 		case one == LateCommand && !other.OfHolder:
 			return fmt.Sprintf("%s needs healthy servers until its worker has the lock, so it combines only with a fault of the holder", one.Name)
 		case one.IsMomentOfAnother() && !other.fitsIntoFailover():
-			return fmt.Sprintf("%s needs an undisturbed failover, but %s would take a server away or begin too early", one.Name, other.Name)
+			return fmt.Sprintf("%s needs an undisturbed failover, so it cannot be combined with %s", one.Name, other.Name)
 		case one.Moves && other.Moves:
 			return "a managed Redis can fail over only once in a run"
 		case one.changesRoles() && other.Stops && other.HitsServer():
@@ -124,11 +124,9 @@ func conflict(a, b *Fault) string {
 	return ""
 }
 
-// fitsIntoFailover reports whether an entry can wait for a holder that gets its lock during a failover, and leaves the
-// servers their roles.
-func (f *Fault) fitsIntoFailover() bool {
-	return !f.Leads && (!f.HitsServer() || !f.Stops && !f.Replaces && f.before == nil)
-}
+// fitsIntoFailover reports whether an entry can act on a hold that begins during a failover. It must leave the servers
+// alone, because the fault that has caused the failover still acts on the old master.
+func (f *Fault) fitsIntoFailover() bool { return !f.Leads && !f.HitsServer() || f == Delay }
 
 // changesRoles reports whether the fault makes a running server hand its part over to another.
 func (f *Fault) changesRoles() bool { return f.Stops && f.Queries }

@@ -41,14 +41,14 @@ func (r *Result) Reservations(l *Lock, k *catalogue.Fault) (x Reservations) {
 		return x
 	}
 	kinds := r.Kinds()
-	isTested := func(f *catalogue.Fault) bool { return f != nil && l.Cell(f).Worst() != trial.Untested }
+	isPlanned := func(f *catalogue.Fault) bool { return slices.Contains(kinds, f) && l.Applies(f) }
 	for _, part := range k.Controls() {
 		switch alone := l.Cell(part); {
 		case alone.Worst() == trial.Broke || len(alone.LockLost()) > 0:
 			x.Masked = append(x.Masked, part)
-		case k.Has(part) && !isTested(part):
+		case k.Has(part) && alone.Worst() == trial.Untested:
 			x.Unchecked = append(x.Unchecked, part)
-		case !k.Has(part) && slices.Contains(kinds, part) && l.Applies(part) && !isTested(k.With(part)):
+		case !k.Has(part) && isPlanned(part) && !isPlanned(k.With(part)):
 			x.Uncombined = append(x.Uncombined, part)
 		}
 	}
