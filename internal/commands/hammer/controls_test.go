@@ -71,7 +71,7 @@ func drawCombination(rng *rand.Rand) Options {
 // Promise: an accepted combination is tested, and never reads safe if one of its parts gives two holders.
 func TestDrawnCombinationsAreTestedAndHideNoHarm(t *testing.T) {
 	testtier.In(t, testtier.Main, testtier.Hammer)
-	for i := range testtier.Size(testtier.Hammer, 6, 300) {
+	for i := range testtier.Size(testtier.Hammer, 16, 300) {
 		o := drawCombination(rand.New(rand.NewPCG(uint64(*firstSeed), uint64(i))))
 		t.Run(fmt.Sprintf("%s %s ttl=%s work=%s workers=%d seed=%d", o.Locks[0], o.Faults[0], o.TTL, o.Work, o.Workers, o.Seed), func(t *testing.T) {
 			t.Parallel()
