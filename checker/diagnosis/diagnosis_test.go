@@ -95,6 +95,10 @@ func TestEachCauseNeedsItsEvidence(t *testing.T) {
 		{"the holder is cut off", "one", keepsKey + fault("f1", "partition", "w2>n1") + asks(1, "refused"), []link{answered("n1", 10)}, diagnosis.Blocked},
 		{"the holder only works", "one", keepsKey + fault("f1", "pause-host", "w3") + asks(1, "refused"), []link{answered("n1", 10)}, diagnosis.Unknown},
 		{"the hung holder's key has expired", "one", keepsKey + "1905 record n1 expire w2 owner=b\n" + fault("f1", "pause-host", "w2") + asks(1, "refused"), []link{answered("n1", 10)}, diagnosis.Unknown},
+
+		// Two rules fit each of these, and the earlier one wins.
+		{"calls time out on the dead master, and it asks nobody", "sentinel", death + failover + asks(900, "unknown"), []link{waiting}, diagnosis.StaleTopology},
+		{"the holder hangs, and so does a call", "one", keepsKey + fault("f1", "pause-host", "w2") + "7000-7010 w1 acquire refused\n7100- w1 acquire\n", []link{waiting}, diagnosis.DeadConnection},
 	} {
 		got := diagnose(t, c.layout, job+c.lines, c.links)
 		if len(got) != 1 || got[0].Cause != c.want {

@@ -1,6 +1,7 @@
 package trial_test
 
 import (
+	"fmt"
 	"testing"
 
 	"lockchaos/checker/trial"
@@ -56,6 +57,33 @@ func TestWorkWithoutTheOnlyServerProvesNothing(t *testing.T) {
 		v := judged(t, lines+more)
 		if gap := v.Progress.Gap; (gap != nil && gap.Why == trial.OtherServer) != isGap || (v.Trials[0].Reason == trial.NoServer) != isGap {
 			t.Errorf("with %q: %+v, %+v", more, gap, *v.Trials[0].Scripted)
+		}
+	}
+}
+
+func TestAnOutageDoesNotHideTwoHolders(t *testing.T) {
+	lines := "ttl=5000\n" + turns + job("w1", 100, 4500) + job("w3", 1000, 1010) + asks("w2", 300, 9000, "failed") + job("w2", 9000, 9010)
+	x := judged(t, lines+fault("f1", "crash-node", "n1", 200, 8900, "try=1 watch")).Trials[0]
+	if x.Outcome != trial.Broke || x.Work != trial.Down || x.Violations != 1 {
+		t.Errorf("%d violations, %+v", x.Violations, *x.Scripted)
+	}
+}
+
+// A lock that survives with all its servers has not shown that it survives with a bare majority.
+func TestATrialOfABareMajorityNeedsOne(t *testing.T) {
+	hold := func(worker string, from, to int, servers ...string) (lines string) {
+		for _, n := range servers {
+			lines += fmt.Sprintf("%d.5 record %s set %s until=%d by=%[3]s\n%[5]d.5 record %[2]s delete %[3]s by=%[3]s\n", from-1, n, worker, from+999, to)
+		}
+		return lines + job(worker, from, to)
+	}
+	all := []string{"n1", "n2", "n3"}
+	others := "ttl=1000 quorum=2\n" + hold("w1", 10, 20, all...) + hold("w2", 30, 40, all...) + hold("w2", 1000, 1010, all...) + "600-601 w2 acquire refused\n" +
+		fault("f1", "partition", "w1>n3 w2>n3", 50, 150, "try=1") + fault("f2", "slow", "n1", 200, 800, "try=1")
+	for servers, want := range map[int]trial.Reason{2: "", 3: trial.NotBare} {
+		x := judged(t, others+hold("w1", 100, 900, all[:servers]...)).Trials[0]
+		if x.Reason != want || (x.Outcome == trial.Untested) != (want != "") {
+			t.Errorf("with %d servers: %+v", servers, *x.Scripted)
 		}
 	}
 }

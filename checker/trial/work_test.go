@@ -86,3 +86,16 @@ func TestOnlyAnOutageUntilTheRepairHasCauses(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAShortOutageBehindADeadHolderCostsJustALease(t *testing.T) {
+	const killed = "200 fault f1 kill-host start w1 try=1\n201 exit w1\n202 fault f1 kill-host proved w1\n"
+	late := asks("w2", 300, 5100, "refused") + job("w2", 5200, 5210)
+	for name, lines := range map[string]string{
+		"a server has failed":  job("w1", 100, 150) + fault("f1", "restart-node", "n1", 200, 250, "try=1 watch") + asks("w1", 300, 5100, "failed") + job("w1", 5300, 5310) + late,
+		"the work stops again": "99-100 w1 acquire ok\n" + killed + late + asks("w2", 5300, 20_000, "failed") + job("w2", 20_000, 20_010),
+	} {
+		if x := judged(t, "ttl=5000\n"+turns+lines).Trials[0]; x.Work != trial.Back || x.WaitedForLease {
+			t.Errorf("%s: %+v", name, *x.Scripted)
+		}
+	}
+}

@@ -102,3 +102,17 @@ func TestABugCountsItsRuns(t *testing.T) {
 		t.Errorf("the bugs are %+v", row.Bugs)
 	}
 }
+
+// The user has chosen the settings that make the bug likelier, and can take them back.
+func TestAKnownBugFailsTheTestWithOtherSettings(t *testing.T) {
+	for isStock, code := range map[bool]int{true: results.ExitExpected, false: results.ExitUnexpected} {
+		run := calmRun(t)
+		run.Scenario.Lock.System, run.Scenario.Lock.FailFast = "redlock", !isStock
+		run.Verdict.Bugs = []checker.Bug{{Name: "double-grant-stale-message", Cause: checker.CauseStaleMessage, Certainty: checker.Proved}}
+		row := &Row{Lock: "mine"}
+		row.Add(Count(run))
+		if got := (&Result{Rows: []*Row{row}}).Describe().ExitCode; got != code || row.Bugs[0].Known != "late-release" {
+			t.Errorf("exit code %d, expected %d: %+v", got, code, row.Bugs)
+		}
+	}
+}
