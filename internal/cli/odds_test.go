@@ -25,8 +25,32 @@ func TestOddsFromAveragesAreOnlyALowerBound(t *testing.T) {
 		write(t, file, column+"\n"+times.String())
 		call := command(t, "odds", "--ttl", "1s", "--work", file, "--rate", "1/s")
 		call.expect(t, results.ExitExpected)
-		if out := call.all(); strings.Contains(out, "pause: at least ") != isBound || strings.Contains(out, "(95 % interval") == isBound {
+		if out := call.all(); strings.Contains(out, "may be higher") != isBound || strings.Contains(out, "(95 % interval") == isBound {
 			t.Errorf("%s:\n%s", column, out)
+		}
+	}
+}
+
+func TestOddsFromIncompleteTimesOpenWithTheFigureOfTheTable(t *testing.T) {
+	t.Parallel()
+	var capped strings.Builder
+	for i := range 897 {
+		fmt.Fprintf(&capped, "%dms\n", 50+i%41)
+	}
+	for name, times := range map[string]string{
+		"capped": capped.String() + "25s\n25s\n25s\n",
+		"beyond the last bucket": `job_seconds_bucket{le="0.1"} 800` + "\n" + `job_seconds_bucket{le="1"} 890` + "\n" +
+			`job_seconds_bucket{le="20"} 897` + "\n" + `job_seconds_bucket{le="+Inf"} 900` + "\n",
+	} {
+		file := filepath.Join(t.TempDir(), "work.txt")
+		write(t, file, times)
+		for _, format := range []string{"terminal", "markdown"} {
+			call := command(t, "odds", "--rate", "1/s", "--pauses", "1/day,1ms", "--ttl", "10s", "--work", file, "--format", format)
+			call.expect(t, results.ExitExpected)
+			figures := regexp.MustCompile(`(?s)million jobs, (\d+ a day)\. The true figure may be higher.*?TTL 10s[ |]+(\d+ a day)`).FindStringSubmatch(call.out.String())
+			if figures == nil || figures[1] != figures[2] {
+				t.Errorf("%s, %s:\n%s", name, format, &call.out)
+			}
 		}
 	}
 }

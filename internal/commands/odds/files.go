@@ -26,7 +26,7 @@ type Reading struct {
 	// Rate is the number of pauses in a second, if a log shows it.
 	Rate     float64  `json:"rate,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
-	// MayLackLongest is set if the file probably hides the longest times. The odds are then lower bounds.
+	// MayLackLongest is set if the file probably hides the longest times. The true odds may then be higher.
 	MayLackLongest bool `json:"may_lack_longest,omitempty"`
 
 	open bool // some times are above the last bucket
@@ -64,7 +64,7 @@ func (q *Question) times(of, text string, o measured.Options) (l distribution.La
 
 func reading(of string, t *measured.Times, s *distribution.Sample, ttl time.Duration) Reading {
 	r := Reading{Of: of, Source: t.Source, Unit: t.Unit, Count: s.N, Median: s.Longest(s.N / 2), Longest: s.Longest(0), Warnings: t.Warnings, open: s.Open > 0}
-	r.MayLackLongest = t.MayLackLongest || s.Capped() > 0
+	r.MayLackLongest = t.MayLackLongest || s.Capped() > 0 || s.Open > 0
 	r.OverTTL, r.MaybeOverTTL = s.Over(ttl.Seconds())
 	warn := func(when bool, format string, args ...any) {
 		if when {

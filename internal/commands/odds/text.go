@@ -33,8 +33,8 @@ func (a *Answer) estimate() string {
 	case a.isLowerBound() && now.Million.Value == 0:
 		return subject + ": the odds are unknown, because the input may lack the longest durations."
 	case a.isLowerBound():
-		return fmt.Sprintf("%s: at least %s violations of mutual exclusion in a million jobs, %s or more, because the input may lack the longest durations.",
-			subject, number(now.Million.Low), rateText(now.Day.Low))
+		return fmt.Sprintf("%s: %s violations of mutual exclusion in a million jobs, %s. The true figure may be higher, because the input may lack the longest durations.",
+			subject, number(now.Million.Value), rateText(now.Day.Value))
 	case now.Million.Value == 0:
 		return fmt.Sprintf("%s: no violation of mutual exclusion seen; there are fewer than %s in a million jobs, %s.",
 			subject, number(now.Million.High), rateText(now.Day.High))
