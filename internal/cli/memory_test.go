@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -49,5 +50,23 @@ func TestALongRoundOfManyWorkersFitsInto500MB(t *testing.T) {
 	cmd.Dir = t.TempDir()
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%.3000s", err, out)
+	}
+}
+
+func TestALargeFileUnderALimitOfTheAddressSpace(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	testtier.Needs(t, testtier.Linux)
+	t.Parallel()
+	program, dir := testtier.Program(t), t.TempDir()
+	write(t, filepath.Join(dir, "work.txt"), strings.Repeat("41ms\n52ms\n63ms\n74ms\n85ms\n", 1_000_000))
+	for _, limit := range []string{"-v 900000", "-v 1000000", "-v 1500000", "-d 200000"} {
+		for _, call := range []string{"odds --rate 1/s", "hammer --on sim --locks single --faults pause --guard none"} {
+			cmd := exec.CommandContext(t.Context(), "sh", "-c", "ulimit "+limit+`; exec "$0" `+call+" --ttl 10s --work work.txt", program)
+			cmd.Dir = dir
+			out, err := cmd.CombinedOutput()
+			if err != nil && (cmd.ProcessState.ExitCode() != results.ExitHarness || !strings.Contains(string(out), "out of memory: ulimit")) {
+				t.Errorf("ulimit %s, %s: %v\n%.500s", limit, call, err, out)
+			}
+		}
 	}
 }

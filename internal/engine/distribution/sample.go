@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/internal/engine/distribution/measured"
+	"lockchaos/internal/text/input"
 )
 
 // tailValues is the number of measured values that set the slope of the tail.
@@ -114,7 +115,7 @@ func (s *Sample) resample(r *rand.Rand) *Sample {
 
 // Of returns the law of the times in a file.
 func Of(t *measured.Times) (Law, error) {
-	values := slices.Clone(t.Values)
+	values := append(input.Make[float64](len(t.Values)), t.Values...)
 	slices.Sort(values)
 	s := &Sample{N: len(values), Longest: func(k int) float64 { return values[len(values)-1-k] }, buckets: t.Buckets}
 	for _, b := range t.Buckets {

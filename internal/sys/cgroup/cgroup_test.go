@@ -28,6 +28,10 @@ func TestMemory(t *testing.T) {
 			"proc/meminfo": machine, "proc/self/status": "VmData:\t 2 kB\nRssAnon:\t 1 kB\n",
 			"proc/self/limits": "Max file size  unlimited  unlimited  bytes\nMax data size  5000  unlimited  bytes\n",
 		}, 5000 - 2048},
+		"ulimit -v, which leaves two whole arenas": {map[string]string{
+			"proc/self/status": "VmSize:\t 800000 kB\nVmData:\t 80000 kB\n",
+			"proc/self/limits": "Max address space  1000000000  unlimited  bytes\n",
+		}, 128 << 20},
 		"version 1, with the path on the host": {map[string]string{
 			"proc/meminfo": machine, "proc/self/cgroup": "5:cpu,cpuacct:/a\n4:memory:/docker/b\n",
 			"sys/fs/cgroup/memory/memory.limit_in_bytes": "6000\n", "sys/fs/cgroup/memory/a/memory.limit_in_bytes": "1\n",

@@ -75,7 +75,7 @@ func (l Limit) Read(r io.Reader) ([]byte, error) {
 		return nil, TooLarge(l)
 	}
 	var parts [][]byte
-	part, left := make([]byte, 0, size+bytes.MinRead), int(l)
+	part, left := Make[byte](int(size)+bytes.MinRead), int(l)
 	for {
 		n, err := r.Read(part[len(part):min(cap(part), len(part)+left+1)])
 		part, left = part[:len(part)+n], left-n
@@ -85,11 +85,15 @@ func (l Limit) Read(r io.Reader) ([]byte, error) {
 		case err == io.EOF && parts == nil:
 			return part, nil
 		case err == io.EOF:
-			return bytes.Join(append(parts, part), nil), nil
+			whole := Make[byte](int(l) - left)
+			for _, p := range append(parts, part) {
+				whole = append(whole, p...)
+			}
+			return whole, nil
 		case err != nil:
 			return nil, err
 		case len(part) == cap(part):
-			parts, part = append(parts, part), make([]byte, 0, min(2*len(part), maxPart))
+			parts, part = append(parts, part), Make[byte](min(2*len(part), maxPart))
 		}
 	}
 }

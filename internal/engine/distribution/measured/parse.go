@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lazy"
 )
 
@@ -83,6 +84,9 @@ func addTime(t *Times, line int, text string, seconds float64) error {
 	}
 	if len(t.Values) == MaxValues {
 		return tooMany(line)
+	}
+	if len(t.Values) == cap(t.Values) {
+		t.Values = append(input.Make[float64](min(2*len(t.Values)+1, MaxValues)), t.Values...)
 	}
 	t.Values = append(t.Values, seconds)
 	return nil

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lazy"
 )
 
@@ -70,7 +71,7 @@ func readTable(text string, o Options) (*Times, error) {
 // addCells sets the values and their unit. A cell without a unit of its own gets the given one.
 func addCells(t *Times, cells []cell, mark byte, unit string, o Options) error {
 	var seen []string
-	t.Values = make([]float64, 0, len(cells))
+	t.Values = input.Make[float64](len(cells))
 	for _, c := range cells {
 		v, ok := c.value(mark)
 		u := cmp.Or(c.unit, unit)
@@ -141,7 +142,7 @@ func endsWithSum(values []float64) bool {
 // cells returns the numbers of the column. It refuses any other text there, because a word such as
 // "timeout" may stand for the longest time.
 func (l layout) cells(text, metric string, o Options, t *Times) ([]cell, error) {
-	all := make([]cell, 0, min(strings.Count(text, "\n"), MaxValues)+1)
+	all := input.Make[cell](min(strings.Count(text, "\n"), MaxValues) + 1)
 	skipped, firstSkipped, body := 0, 0, 0 // body is the number of cells above the statistics
 	width := max(len(l.first.cells), len(l.header.cells))
 	if len(l.header.cells) > 1 && l.separator != ' ' {
