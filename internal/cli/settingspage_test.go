@@ -53,7 +53,7 @@ These settings test a copy of [your own Redis](your-redis.md):
 | ~down-after-milliseconds~, ~cluster-node-timeout~ | The servers use your values, from 1 s to 5 min. For a timeout above 5 s, ~versus~ simulates the servers if it can, unless you pass ~--on local~. |
 | ~num-slaves~, ~sentinel known-replica~ | The master gets that many replicas, or two if both settings are missing. |
 | ~failover-timeout~ | The Sentinels use your value. Their [other timers](limits.md#sentinels-timers), ~parallel-syncs~ and ~repl-diskless-sync-delay~ keep the defaults of Redis. |
-| ~quorum~, ~num-other-sentinels~ | The test always has three Sentinels, with a quorum of 2. |
+| ~quorum~, ~num-other-sentinels~ | The test always has three Sentinels, with a quorum of 2. If your group has another size or a higher quorum, each recovery time names how many Sentinels must be alive. A master without replicas, ~replica-priority 0~ and ~cluster-replica-no-failover yes~ become such a condition too. |
 
 ~chaos~ also reads the following settings, because they can stop writes or change a failover. It does not test them, and the output says so if your value could matter: %s.
 

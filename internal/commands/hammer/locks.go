@@ -107,7 +107,7 @@ func (p *Plan) setupOf(l *lock) tally.Setup {
 	s.HasOwnTimeouts, s.NoEviction = l.hasOwnTimeouts && !p.settings.IsShortened && !p.differsFromYear(l), l.Setup.NoEviction
 	s.OurClient = !l.External() && l.System.OneAddress
 	s.Changed, s.Key = l.changed, l.key
-	s.SettingValues = l.SettingValues()
+	s.SettingValues, s.Group = l.SettingValues(), l.Group()
 	if l.unseen != "" {
 		s.Unseen = &tally.Problem{Words: l.unseen}
 	}

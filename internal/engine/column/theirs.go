@@ -41,6 +41,8 @@ type Theirs struct {
 	NotTried []string `json:"not_tried,omitempty"`
 	// Assumed has the settings of the runs that the user has not given.
 	Assumed []string `json:"assumed,omitempty"`
+	// Group is set if the user's servers may not fail over as ours do.
+	Group *Group `json:"group,omitempty"`
 
 	isStock bool
 	// isManaged is set behind one address, where the memory has a limit by default.
@@ -195,7 +197,7 @@ func evictionOf(limit, policy string) string {
 func (c *Column) HasNoLimit() bool { return (c.Stock || c.Theirs != nil) && c.Setup.Eviction == "" }
 
 // ofOurSentinels has the settings that no column can change.
-var ofOurSentinels = redisconf.Config{redisconf.Quorum: "2", redisconf.OtherSentinels: "2"}
+var ofOurSentinels = redisconf.Config{redisconf.Quorum: strconv.Itoa(ourQuorum), redisconf.OtherSentinels: strconv.Itoa(ourSentinels - 1)}
 
 // inEffect returns the settings of the runs. It leaves out those that have no effect.
 func (c *Column) inEffect() redisconf.Config {
@@ -237,6 +239,7 @@ func (c *Column) inEffect() redisconf.Config {
 // account lists each setting as taken, as assumed, or as not tried.
 func (c *Column) account(chosen []string) {
 	t, ran := c.Theirs, c.inEffect()
+	t.Group = c.theirGroup(chosen)
 	for _, name := range redisconf.Names() {
 		switch {
 		case ran[name] == "":

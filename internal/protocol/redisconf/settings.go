@@ -31,7 +31,7 @@ const (
 	Policy          = "maxmemory-policy"
 	MinReplicas     = "min-replicas-to-write"
 	MaxLag          = "min-replicas-max-lag"
-	Priority        = "replica-priority"
+	Priority        = ReplicaPriority
 	ReadOnly        = "replica-read-only"
 	ClusterEnabled  = "cluster-enabled"
 	NodeTimeout     = "cluster-node-timeout"
@@ -41,6 +41,8 @@ const (
 	Quorum          = "quorum"
 	Replicas        = "num-slaves"
 	OtherSentinels  = "num-other-sentinels"
+	ReplicaPriority = "replica-priority"
+	NoFailover      = "cluster-replica-no-failover"
 )
 
 type setting struct {
@@ -77,7 +79,7 @@ var settings = []setting{
 	{name: "shutdown-timeout", usual: "10", parse: atLeast(0)},
 	{name: ClusterEnabled, usual: "no", parse: yesOrNo},
 	{name: "cluster-require-full-coverage", usual: "yes", parse: yesOrNo},
-	{name: "cluster-replica-no-failover", oldName: "cluster-slave-no-failover", usual: "no", parse: yesOrNo},
+	{name: NoFailover, oldName: "cluster-slave-no-failover", usual: "no", parse: yesOrNo},
 	{name: "cluster-replica-validity-factor", oldName: "cluster-slave-validity-factor", usual: "10", parse: atLeast(0)},
 	{name: NodeTimeout, usual: "15000", parse: atLeast(0)},
 	{name: DownAfter, usual: "30000", parse: atLeast(1), ofMaster: true},

@@ -123,7 +123,7 @@ func (t table) onExplore() (all []document.Block) {
 // decision says what is wrong, what follows from the table, and what to do. The page shows each part in its own place.
 type decision struct {
 	failures, comebacks, warnings, accepted []document.Block
-	onExpiries, onLock, onYear              string
+	onGroups, onExpiries, onLock, onYear    string
 	// A terminal has no room for these.
 	moreOnLock, moreOnYear string
 }
@@ -153,12 +153,23 @@ func (t table) decision() (d decision) {
 	if len(d.blocks()) == 0 {
 		d.warnings = decided("This test supports no conclusion.")
 	}
+	d.onGroups = t.onGroups()
 	d.accepted = document.Paragraphs(document.Usual, accepted...)
 	return d
 }
 
+// onGroups has the condition of each recovery time and downtime, if the user's servers differ from those of the test.
+func (t table) onGroups() (words string) {
+	for _, l := range t.locks {
+		if l.Group != nil {
+			words = joined(words, l.Name+": "+l.Group.Warning())
+		}
+	}
+	return words
+}
+
 func (d decision) blocks() []document.Block {
-	return slices.Concat(d.failures, d.comebacks, d.accepted, decided(d.onExpiries, d.onLock), d.warnings, decided(d.onYear), beyondScreen(decided(d.moreOnYear, d.moreOnLock)))
+	return slices.Concat(decided(d.onGroups), d.failures, d.comebacks, d.accepted, decided(d.onExpiries, d.onLock), d.warnings, decided(d.onYear), beyondScreen(decided(d.moreOnYear, d.moreOnLock)))
 }
 
 // Decision returns the first sentences of the decision, for a list of several results.

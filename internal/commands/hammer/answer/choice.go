@@ -357,6 +357,16 @@ func (t table) yearHeadline() string {
 	}
 }
 
+// conditionOfChoice ends the headline, if the downtime of the chosen lock needs a failover that the user's servers may lack.
+func (t table) conditionOfChoice() string {
+	if y := t.r.Year; y.Take != "" && y.Dominant() == nil {
+		if l := t.lockOf(y.Find(y.Take)); l != nil && l.Group != nil {
+			return ", but " + l.Group.Condition()
+		}
+	}
+	return ""
+}
+
 func then(y *year.Year, take string) string {
 	if take == "" {
 		return "no set-up fits the budget"

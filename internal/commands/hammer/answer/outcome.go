@@ -78,6 +78,9 @@ func (t table) conditionsOf(l *tally.Lock, k *catalogue.Fault, tries tally.Cell)
 		return nil
 	}
 	broke := tries[0].Outcome == trial.Broke
+	if l.Group != nil && tries[0].Outcome == trial.Back {
+		all = append(all, "Your servers fail over "+l.Group.Condition()+".")
+	}
 	if broke && !slices.ContainsFunc(tries, func(x tally.Trials) bool { return x.Condition == "" }) {
 		all = append(all, tries[0].Condition)
 	}

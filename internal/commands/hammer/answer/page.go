@@ -36,7 +36,7 @@ func Page(r *tally.Result, dir string) document.Document {
 		aside(heading(r)),
 		d.failures,
 		d.warnings,
-		decided(d.onExpiries),
+		decided(d.onGroups, d.onExpiries),
 		panel("opening", "", panel("story", "", pictures), panel("breaks", "", breaks)),
 		d.comebacks,
 		d.accepted,
@@ -84,7 +84,7 @@ func (t table) title() string {
 	case status != results.Passed:
 		return "Inconclusive: this test lacks evidence"
 	case t.yearHeadline() != "":
-		return t.yearHeadline()
+		return t.yearHeadline() + t.conditionOfChoice()
 	case broken == nil && slices.ContainsFunc(t.locks, lostLock):
 		return "Only luck prevented two holders with " + plural.List(names(t.locks, lostLock), "and")
 	case broken == nil:

@@ -55,6 +55,9 @@ func (r *Result) Describe() *results.Result {
 		d.Locks = append(d.Locks, l.Series)
 		d.Settings["--locks "+l.Series] = l.SettingValues
 		d.Rates = append(d.Rates, r.ratesOf(l)...)
+		if l.Group != nil {
+			sentences = append(sentences, fmt.Sprintf("With %s, your servers fail over %s.", l.Name, l.Group.Condition()))
+		}
 		for _, e := range l.Rows[0].Evidence {
 			if e.File != "" {
 				d.Files = append(d.Files, e.File)

@@ -162,6 +162,8 @@ type Setup struct {
 	HasShortTimers bool `json:"short_timers,omitempty"`
 	// HasOwnSettings is set if the servers have :stock or the user's settings.
 	HasOwnSettings bool `json:"own_settings,omitempty"`
+	// Group is set if the user's servers may not fail over as ours do. It is the condition of each recovery time.
+	Group *column.Group `json:"group,omitempty"`
 	// HasOwnTimeouts is set if the user has chosen the lease or the down-after.
 	HasOwnTimeouts bool `json:"own_timeouts,omitempty"`
 	// SparesSentinel is set if a server died and hung without the Sentinel on its machine, as up to 0.11.0.

@@ -16,6 +16,11 @@ func advice(t *result.Table) string {
 	return dangerAdvice(t) + " " + guardAdvice(t)
 }
 
+// conclusion has the advice, after the condition of each recovery time if the user's servers differ from ours.
+func conclusion(t *result.Table) []string {
+	return append(byLock(t.Locks, func(l *result.Lock) string { return l.Group().Warning() }), sentences(advice(t))...)
+}
+
 func hasFailed(l *result.Lock) bool { return l.Has((*result.Cell).Failed) }
 
 func failsPlainly(c *result.Cell) bool { return c.Failed() && c.Search.Only == nil }

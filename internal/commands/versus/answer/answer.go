@@ -30,7 +30,7 @@ type Answer struct {
 // Conclude fills the fields from a table that has just run.
 func (a *Answer) Conclude() {
 	t := a.Table
-	a.Conclusion = append([]string{}, sentences(advice(t))...)
+	a.Conclusion = append([]string{}, conclusion(t)...)
 	a.Notes, a.Interventions = slices.Concat(disagreements(t), limits(t)), interventions(t)
 }
 

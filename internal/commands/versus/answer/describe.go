@@ -16,7 +16,7 @@ import (
 func Describe(t *result.Table) *results.Result {
 	r := &results.Result{
 		Kind: results.KindVersus, World: t.World, Started: t.Started, Complete: true, Page: result.Suite + ".html",
-		Answer: advice(t), Decision: advice(t), Method: t.Method,
+		Decision: strings.Join(conclusion(t), " "), Method: t.Method,
 	}
 	var columns []*column.Column
 	for _, l := range t.Locks {
@@ -32,7 +32,7 @@ func Describe(t *result.Table) *results.Result {
 	if gaps := Gaps(t); len(gaps) > 0 {
 		r.Lacks(gaps[0].Words)
 	}
-	r.Answer = cmp.Or(r.Answer, fmt.Sprintf("%d of %d checks passed.", r.Count(results.Passed), len(r.Checks)))
+	r.Answer = cmp.Or(r.Decision, fmt.Sprintf("%d of %d checks passed.", r.Count(results.Passed), len(r.Checks)))
 	return r
 }
 

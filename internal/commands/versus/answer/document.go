@@ -34,7 +34,7 @@ func (a *Answer) document() document.Document {
 	s := hammer.Search{
 		Title: title(t), Lines: [][]hammer.Line{further{t}.guards(), further{t}.speed()}, Remark: a.remark,
 		Before: blocks{document.Paragraph{Text: heading(t)}, list("Note", warnings(t)...)},
-		After:  slices.Concat(blocks{list("The columns", setups(t)...)}, gaps(t), a.appendix, document.Paragraphs(document.Key, advice(t)), steps(t)),
+		After:  slices.Concat(blocks{list("The columns", setups(t)...)}, gaps(t), a.appendix, document.Paragraphs(document.Key, conclusion(t)...), steps(t)),
 		Appendix: blocks{
 			folded(document.Full, interventionsTitle, list("", a.Interventions...)),
 			folded(document.Full, "Settings and limits", list("", slices.Concat(ourSettings(t), a.Notes)...)),

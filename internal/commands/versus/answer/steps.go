@@ -67,10 +67,14 @@ func priceTogether(l *result.Lock) string {
 		return "No run has measured the downtime with all changes together."
 	}
 	before, after := dies.Hammer.OutageWords(), l.MendedOutage.Hammer.OutageWords()
-	if before == after {
-		return fmt.Sprintf("In the row %q, the result with all changes together is the same as now: %s.", dies.Row.Title, before)
+	condition := ""
+	if l.Group() != nil {
+		condition = " Your servers fail over " + l.Group().Condition() + "."
 	}
-	return fmt.Sprintf("In the row %q, you now have %s. With all changes together, you have %s.", dies.Row.Title, before, after)
+	if before == after {
+		return fmt.Sprintf("In the row %q, the result with all changes together is the same as now: %s.", dies.Row.Title, before) + condition
+	}
+	return fmt.Sprintf("In the row %q, you now have %s. With all changes together, you have %s.", dies.Row.Title, before, after) + condition
 }
 
 // ownTimes answers for the user's own TTL.
