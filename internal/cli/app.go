@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -23,12 +22,12 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/page"
 	"lockchaos/internal/text/nearest"
+	"lockchaos/internal/text/plural"
 )
 
 // appOptions are the flags of the command app.
 type appOptions struct {
 	servers                                   app.Servers
-	flagged                                   app.Servers // without those of the environment
 	series                                    app.Series
 	copies                                    app.Twice
 	only                                      []string
@@ -42,11 +41,9 @@ With --twice, COMMAND is one job or one request. First, app runs two copies of i
 
 Without --twice, COMMAND is a test of yours in which several workers compete for one lock. app runs the test a few times without a fault, and then with each kind of fault.
 
-app uses your own servers if you name them, and COMMAND then changes the data there. These flags and environment variables name a server:
-  Redis        --redis, REDIS_URL, REDIS_ADDR or REDIS_HOST
-  PostgreSQL   --postgres, DATABASE_URL or PGHOST
+app starts a private Redis and a private PostgreSQL. It uses a server of yours only if --redis or --postgres names it, and COMMAND then changes the data there. It never uses a server that only the environment names.
 
-If you name no Redis, app starts a private one, and it does the same for PostgreSQL. In all cases, COMMAND connects through proxies of chaos. It gets their addresses in the variables above, and in REDIS_PORT and PGPORT.`
+In all cases, COMMAND connects through proxies of chaos. It gets their addresses in REDIS_URL, REDIS_ADDR, REDIS_HOST, REDIS_PORT, DATABASE_URL, PGHOST and PGPORT.`
 
 func appCommand() *cobra.Command {
 	var o appOptions
@@ -56,7 +53,7 @@ func appCommand() *cobra.Command {
 		Long:  appHelp + seeManual("app"),
 		Example: `  chaos app --twice --setup "python3 migrate.py" -- python3 send_invoices.py
   chaos app --twice --serve "python3 server.py" -- curl -X POST localhost:8000/redeem
-  chaos app --require-answer -- go test -count=1 ./...`,
+  chaos app -- go test -count=1 ./...`,
 		Args: needsArgs("a command, for example: chaos app --twice -- python3 job.py", 0),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o.series.Args, o.series.Columns = args, show.Columns(cmd.OutOrStdout())
@@ -79,7 +76,7 @@ func appCommand() *cobra.Command {
 	flags.StringVar(&s.Setup, "setup", "", "a shell `command` that creates the test data once; chaos restores its private servers to that state before each run")
 	flags.StringVar(&s.Reset, "reset", "", "a shell `command` that restores your own servers and files before each run")
 	flags.StringArrayVar(&o.servers.Through, "through", nil, "put a proxy in front of another TCP service, given as `NAME=ADDRESS`; COMMAND gets the address of the proxy in the variables NAME, NAME_HOST and NAME_PORT")
-	flags.BoolVar(&o.requireAnswer, "require-answer", false, "exit with code 2 if the test is inconclusive")
+	flags.BoolVar(&o.requireAnswer, "require-answer", true, "without --twice: exit with code 2 if the test is inconclusive; --require-answer=false gives 0")
 	flags.StringArrayVar(&s.Env, "env", nil, "pass the address of a server to COMMAND in another variable, such as CACHE=redis or 'DB=postgresql://{postgres}/{pgdatabase}'; {pguser} and {pgpassword} give the login")
 	flags.StringSliceVar(&o.only, "only", nil, "without --twice: run only these experiments: "+strings.Join(faultNames(), ", "))
 	flags.IntVar(&s.Quiet, "quiet", 3, "without --twice: how many baseline runs to make, without a fault")
@@ -168,8 +165,6 @@ func chosenFaults(only []string) ([]app.Fault, error) {
 }
 
 func (o *appOptions) run(ctx context.Context, out io.Writer) error {
-	o.flagged = o.servers
-	o.servers.FillFromEnv(os.Getenv)
 	if err := consent(o.servers, `run experiments:
   - run the command many times, with all its side effects
   - delete and replace the locks that the command has taken
@@ -206,6 +201,9 @@ func (o *appOptions) experiment(ctx context.Context, dir string, out io.Writer) 
 	}
 	defer lab.Close()
 	fmt.Fprintln(out, o.serversLine(lab.PostgresError == nil))
+	if unused := o.unusedServers(); unused != "" {
+		fmt.Fprintln(out, unused)
+	}
 	if lab.PostgresError != nil {
 		fmt.Fprintln(out, "the command gets no PostgreSQL:", lab.PostgresError)
 	}
@@ -216,7 +214,7 @@ func (o *appOptions) experiment(ctx context.Context, dir string, out io.Writer) 
 			err = o.save(out, dir, c)
 		}
 		if err != nil {
-			return exit.Harness(err)
+			return o.failed(err)
 		}
 		return concludeApp(out, c.Conclusion(), c.Verdict == app.Damage, c.Verdict == app.NoAnswer)
 	}
@@ -225,14 +223,39 @@ func (o *appOptions) experiment(ctx context.Context, dir string, out io.Writer) 
 		err = errors.Join(err, o.save(out, dir, rep))
 	}
 	if err != nil {
-		return exit.Harness(err)
+		return o.failed(err)
 	}
 	return concludeApp(out, rep.Conclusion(), rep.Broken(), o.requireAnswer && !rep.Answered())
 }
 
-// serversLine names the servers that the command gets, because a forgotten variable may point to data that matters.
+// unusedServers says which flag selects a server that only the environment names. It returns "" if there is none.
+func (o *appOptions) unusedServers() string {
+	redis, postgres := o.servers.Unused()
+	var servers, flags []string
+	if redis != nil {
+		servers, flags = append(servers, "the Redis in "+plural.List(redis, "and")), append(flags, "--redis ADDRESS")
+	}
+	if postgres != nil {
+		servers, flags = append(servers, "the PostgreSQL in "+plural.List(postgres, "and")), append(flags, "--postgres ADDRESS")
+	}
+	if servers == nil {
+		return ""
+	}
+	return fmt.Sprintf("chaos does not use %s. To test there, and change the data there, pass %s.", strings.Join(servers, ", or "), strings.Join(flags, " and "))
+}
+
+// failed returns the error of an experiment. The command may have failed because a private server lacks its data.
+func (o *appOptions) failed(err error) error {
+	err = exit.Harness(err)
+	if unused := o.unusedServers(); unused != "" && exit.Code(err) == results.ExitUsage {
+		return fmt.Errorf("%w\n%s", err, unused)
+	}
+	return err
+}
+
+// serversLine names the servers that the command gets.
 func (o *appOptions) serversLine(hasPostgres bool) string {
-	describe := func(server, flag string, flagged bool, addresses ...string) string {
+	describe := func(server, flag string, addresses ...string) string {
 		var places []string
 		for _, address := range slices.DeleteFunc(addresses, func(a string) bool { return a == "" }) {
 			places = append(places, placeOf(address))
@@ -240,14 +263,11 @@ func (o *appOptions) serversLine(hasPostgres bool) string {
 		if places == nil {
 			return "a private " + server
 		}
-		if !flagged {
-			flag = "the environment"
-		}
 		return fmt.Sprintf("your %s at %s (from %s)", server, strings.Join(places, ", "), flag)
 	}
-	line := "servers: " + describe("Redis", "--redis", len(o.flagged.Redis) > 0, slices.Clone(o.servers.Redis)...)
+	line := "servers: " + describe("Redis", "--redis", slices.Clone(o.servers.Redis)...)
 	if hasPostgres {
-		line += " and " + describe("PostgreSQL", "--postgres", o.flagged.Postgres != "", o.servers.Postgres)
+		line += " and " + describe("PostgreSQL", "--postgres", o.servers.Postgres)
 	}
 	if len(o.servers.Redis) > 0 || o.servers.Postgres != "" {
 		line += "\nThe command runs many times, and changes the data on your servers."

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -81,5 +82,37 @@ touch "$1"
 				t.Errorf("keys are missing: %s", keys)
 			}
 		})
+	}
+}
+
+const oneHold = `redis-cli -u "$REDIS_URL" SET lock:1 me NX PX 1000; redis-cli -u "$REDIS_URL" INCR n; redis-cli -u "$REDIS_URL" DEL lock:1`
+
+func TestAppLeavesInheritedServersAlone(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	t.Parallel()
+	server := redistest.Start(t)
+	host, port, _ := net.SplitHostPort(server.Addr)
+	const others = `redis-cli -u "$CACHE_URL" INCR a; redis-cli -h "$REDIS_QUEUE_HOST" -p "$REDIS_QUEUE_PORT" INCR b; redis-cli -u "redis://$SENTINEL_NODES" INCR c; `
+	for _, test := range []struct {
+		flags, job string
+		code       int
+	}{
+		{"--only expire --quiet 1", others + oneHold, results.ExitInconclusive},
+		{"--only expire --quiet 1 --require-answer=false", oneHold, results.ExitExpected},
+		{"--only expire", "false", results.ExitUsage},
+		{"--twice", "false", results.ExitUsage},
+		{"--twice --setup false", "true", results.ExitUsage},
+	} {
+		c := command(t, append(strings.Fields("app --results "+t.TempDir()+" "+test.flags), "--", "sh", "-c", test.job)...)
+		c.cmd.Env = append(c.cmd.Env, "REDIS_URL=redis://"+server.Addr, "CACHE_URL=redis://"+server.Addr+"/1", "REDIS_QUEUE_HOST="+host, "REDIS_QUEUE_PORT="+port,
+			"SENTINEL_NODES="+server.Addr, "DATABASE_URL=postgres://"+server.Addr+"/shop", "LOCKCHAOS_POSTGRES_BIN="+t.TempDir())
+		const flags = "pass --redis ADDRESS and --postgres ADDRESS."
+		code := c.run(t)
+		if code != test.code || !strings.Contains(c.out.String(), flags) || strings.Contains(c.errOut.String(), flags) != (code == results.ExitUsage) {
+			t.Errorf("%s: exit code %d, expected %d:\n%s", test.flags, code, test.code, c.all())
+		}
+	}
+	if keys := server.Info(t.Context(), "keyspace").Val(); strings.Contains(keys, "keys=") {
+		t.Errorf("the inherited server has data: %s", keys)
 	}
 }

@@ -73,7 +73,7 @@ var allExitCodes = []exitCodes{
 	{command: "app", meanings: map[int]string{
 		results.ExitExpected:     "The test found no damage.",
 		results.ExitUnexpected:   "The data was damaged, a worker deleted another worker's lock, or a lock is not fenced.",
-		results.ExitInconclusive: "The test is inconclusive. Without --twice or --require-answer, that gives 0.",
+		results.ExitInconclusive: "The test is inconclusive.",
 	}},
 	{command: "compare", with: "--fail-on new", meanings: map[int]string{
 		results.ExitExpected:     "AFTER has no new failure.",

@@ -110,7 +110,7 @@ func TestAppFirstNamesItsServers(t *testing.T) {
 	t.Parallel()
 	addr := redistest.Start(t).Addr
 	for _, test := range []struct{ env, flag, says string }{
-		{"REDIS_URL=redis://" + addr + "/2", "", "servers: your Redis at " + addr + " (from the environment)"},
+		{"REDIS_URL=redis://" + addr + "/2", "", "servers: a private Redis\nchaos does not use the Redis in REDIS_URL. To test there, and change the data there, pass --redis ADDRESS.\n"},
 		{"", "--redis=" + addr, "servers: your Redis at " + addr + " (from --redis)"},
 		{"", "", "servers: a private Redis"},
 	} {

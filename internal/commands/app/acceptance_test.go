@@ -19,7 +19,7 @@ import (
 const (
 	python  = "/usr/bin/python3 "
 	shop    = python + "testdata/shop.py "
-	overlap = "--only 'no lock,expire' --require-answer -- "
+	overlap = "--only 'no lock,expire' -- "
 	test    = overlap + shop + "test "
 )
 
@@ -51,9 +51,9 @@ var acceptanceCases = []struct {
 	{"advisory-twice", "--twice --setup '" + shop + "once advisory add' -- " + shop + "once advisory add", 0, "No damage"},
 	{"job", overlap + shop + "once plain add", 2, "--twice"},
 	{"job-twice", "--twice --setup '" + savings + "setup' -- " + savings + "Unfenced", 1, "Damage"},
-	{"job-atomic", "-- " + shop + "once plain atomic", 0, "--twice"},
+	{"job-atomic", "--require-answer=false -- " + shop + "once plain atomic", 0, "--twice"},
 	{"job-atomic-twice", "--twice --setup '" + savings + "setup' -- " + savings + "Fenced", 0, "No damage"},
-	{"job-mail", "--only expire -- " + shop + "once plain mail", 0, "--twice"},
+	{"job-mail", "--only expire -- " + shop + "once plain mail", 2, "--twice"},
 	{"endpoint", "--twice --serve '" + shop + "$port plain add' -- curl -X POST 127.0.0.1:$port", 1, "Damage"},
 	{"giftcard-unfenced", overlap + "go run ../../../examples/apps/giftcard Unfenced", 1, "not fenced"},
 	{"giftcard-fenced", overlap + "go run ../../../examples/apps/giftcard Fenced", 0, "are fenced"},

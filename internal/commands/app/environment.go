@@ -18,7 +18,8 @@ func (lab *Lab) environment(more []string) []string {
 	for i, f := range lab.redis {
 		addrs[i] = f.addr
 	}
-	env := lab.redis[0].environment(slices.DeleteFunc(os.Environ(), springDetour.MatchString))
+	env := slices.Concat(withoutDetours(os.Environ()), slices.DeleteFunc(lab.redirected(), springDetour.MatchString))
+	env = lab.redis[0].environment(env)
 	if os.Getenv("COLUMNS") == "" {
 		env = append(env, "COLUMNS=200") // otherwise pytest shortens the reason of a failure
 	}
@@ -53,6 +54,13 @@ func escape(text string) string { return strings.ReplaceAll(url.QueryEscape(text
 // springDetour matches the variables with which Spring Boot would reach a server without our proxy.
 var springDetour = lazy.Compile(`(?i)^SPRING_(\w+=(jdbc|r2dbc):(\w+:)*postgres|(DATA_)?REDIS_(\w+_NODES|REDISSON_))`)
 
+// withoutDetours removes the variables that would win over the address of a proxy.
+func withoutDetours(env []string) []string {
+	return slices.DeleteFunc(env, func(v string) bool {
+		return springDetour.MatchString(v) || strings.HasPrefix(v, "PGHOSTADDR=") || strings.HasPrefix(v, "PGSERVICE=")
+	})
+}
+
 // environment returns env with the variables that lead a client to the proxy.
 func (f *redisFront) environment(env []string) []string {
 	host, port, _ := net.SplitHostPort(f.addr)
@@ -75,7 +83,8 @@ func (db *databaseFront) environment(env []string) []string {
 		name, _, _ := strings.Cut(v, "=")
 		return strings.HasPrefix(name, "PG") && forProxyOnly(name[len("PG"):])
 	})
-	if isPostgres(os.Getenv("DATABASE_URL")) {
+	// A private server has no URL of the user, so an inherited DATABASE_URL keeps its driver: see redirected.
+	if inherited := os.Getenv("DATABASE_URL"); inherited == "" || isPostgres(inherited) && !db.private {
 		env = append(env, "DATABASE_URL="+db.local())
 	}
 	host, port, _ := net.SplitHostPort(db.addr)
@@ -85,11 +94,15 @@ func (db *databaseFront) environment(env []string) []string {
 
 // datasource returns the variables for Spring Boot. Without a login of ours, the application keeps its own.
 func (db *databaseFront) datasource() []string {
-	values := map[string]string{"URL": "jdbc:postgresql://" + db.addr + "/" + escape(db.settings.Database) + "?sslmode=disable"}
+	values := map[string]string{"URL": db.jdbc()}
 	if cmp.Or(db.url.User.Username(), db.settings.Password) != "" {
 		values["USERNAME"], values["PASSWORD"] = db.settings.User, db.settings.Password
 	}
 	return withValues(nil, "SPRING_DATASOURCE_", values)
+}
+
+func (db *databaseFront) jdbc() string {
+	return "jdbc:postgresql://" + db.addr + "/" + escape(db.settings.Database) + "?sslmode=disable"
 }
 
 // hasOtherDatasource reports whether the user has given Spring Boot another database than PostgreSQL.

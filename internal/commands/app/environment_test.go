@@ -1,6 +1,7 @@
 package app
 
 import (
+	"maps"
 	"net/url"
 	"strings"
 	"testing"
@@ -71,5 +72,49 @@ func TestVariablesForOwnServers(t *testing.T) {
 	}
 	if got := variables(lab, "SPRING_DATASOURCE_URL=jdbc:mariadb://{DB}/shop"); got["SPRING_DATASOURCE_USERNAME"] != "" {
 		t.Error("MariaDB gets the user of PostgreSQL")
+	}
+}
+
+func TestNoInheritedVariableLeadsToItsServer(t *testing.T) {
+	inherited := map[string]string{
+		"DATABASE_URL": "postgresql+asyncpg://anna:hush@real:5432/shop", "PGHOST": "real", "PGHOSTADDR": "real", "PGSERVICE": "real",
+		"JDBC_URL": "jdbc:postgresql://real/shop", "DSN": "host=real dbname=shop", "POSTGRES_HOST": "real", "POSTGRES_PORT": "5432",
+		"CELERY_BROKER_URL": "rediss://:hush@real:6380/3", "REDIS_SENTINELS": "real:26379,real:26380", "APP_REDIS_MASTER_HOST": "real",
+	}
+	kept := map[string]string{"MAIL_HOST": "mail", "REDIS_IMAGE_URL": "https://example.com/redis", "ALLOWED_URL": "redis://127.0.0.1:7", "REDIS_VERSION": "7.0"}
+	for _, all := range []map[string]string{inherited, kept} {
+		for name, value := range all {
+			t.Setenv(name, value)
+		}
+	}
+	servers := Servers{Names: Names{Ignore: []string{"127.0.0.1:7"}}}
+	redis := []*redisFront{{forwarder: forwarder{"127.0.0.1:11", url.URL{Scheme: "redis", Path: "/0"}}}}
+	private := &databaseFront{forwarder: forwarder{"127.0.0.1:12", url.URL{Scheme: "postgresql", Path: "/app"}}, settings: &pgx.ConnConfig{}, private: true}
+	for database, wantURL := range map[*databaseFront]string{nil: "postgresql+asyncpg://" + noPostgres + "/none", private: "postgresql+asyncpg://127.0.0.1:12/app"} {
+		got := variables(&Lab{servers: servers, redis: redis, database: database})
+		for name := range inherited {
+			if strings.Contains(got[name], "real") || strings.Contains(got[name], "hush") || strings.Contains(got[name], "5432") {
+				t.Errorf("the command gets %s=%s", name, got[name])
+			}
+		}
+		want := map[string]string{"DATABASE_URL": wantURL, "CELERY_BROKER_URL": "redis://127.0.0.1:11/3", "REDIS_SENTINELS": "127.0.0.1:11", "APP_REDIS_MASTER_PORT": "11"}
+		maps.Copy(want, kept)
+		for name, value := range want {
+			if got[name] != value {
+				t.Errorf("%s=%s, want %s", name, got[name], value)
+			}
+		}
+	}
+}
+
+func TestEachServerOfRedlockKeepsItsProxy(t *testing.T) {
+	t.Setenv("LOCK_B", "redis://localhost:7002")
+	t.Setenv("REDIS_NODES", "localhost:7002,localhost:7001")
+	lab := &Lab{redis: []*redisFront{
+		{forwarder: forwarder{"127.0.0.1:11", url.URL{Scheme: "redis", Host: "127.0.0.1:7001"}}},
+		{forwarder: forwarder{"127.0.0.1:12", url.URL{Scheme: "redis", Host: "127.0.0.1:7002"}}},
+	}}
+	if got := variables(lab); got["LOCK_B"] != "redis://127.0.0.1:12" || got["REDIS_NODES"] != "127.0.0.1:12,127.0.0.1:11" {
+		t.Errorf("LOCK_B=%s REDIS_NODES=%s", got["LOCK_B"], got["REDIS_NODES"])
 	}
 }

@@ -125,7 +125,7 @@ func TestRecordedApplications(t *testing.T) {
 			text = got.Conclusion()
 			if got.Broken() {
 				code = 1
-			} else if !got.Answered() && strings.Contains(c.args, "--require-answer") {
+			} else if !got.Answered() && !strings.Contains(c.args, "--require-answer=false") {
 				code = 2
 			}
 		}

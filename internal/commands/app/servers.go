@@ -1,12 +1,10 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"net/url"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,36 +36,6 @@ type Servers struct {
 	Owned bool
 	// AnyUser lets the proxies serve other users of this machine, too.
 	AnyUser bool
-}
-
-// FillFromEnv fills in missing addresses from environment variables such as REDIS_URL.
-func (s *Servers) FillFromEnv(env func(string) string) {
-	join := func(host, port, usual string) string {
-		if host == "" {
-			return ""
-		}
-		return net.JoinHostPort(host, cmp.Or(port, usual))
-	}
-	if len(s.Redis) == 0 {
-		if addr := cmp.Or(env("REDIS_URL"), env("REDIS_ADDR"), join(env("REDIS_HOST"), env("REDIS_PORT"), "6379")); addr != "" {
-			s.Redis = []string{addr}
-		}
-	}
-	if s.Postgres != "" {
-		return
-	}
-	if addr := env("DATABASE_URL"); addr != "" && isPostgres(addr) {
-		s.Postgres = addr
-	} else if host := join(env("PGHOST"), env("PGPORT"), "5432"); host != "" {
-		u := url.URL{Scheme: "postgres", Host: host, Path: "/" + env("PGDATABASE"), RawQuery: "sslmode=" + cmp.Or(env("PGSSLMODE"), "prefer")}
-		if filepath.IsAbs(env("PGHOST")) { // the directory of a Unix socket
-			u.Host, u.RawQuery = "", url.Values{"host": {env("PGHOST")}}.Encode()
-		}
-		if env("PGUSER") != "" {
-			u.User = url.UserPassword(env("PGUSER"), env("PGPASSWORD"))
-		}
-		s.Postgres = u.String()
-	}
 }
 
 // isPostgres reports whether u is empty or the URL of a PostgreSQL server.
