@@ -116,3 +116,29 @@ func TestAppLeavesInheritedServersAlone(t *testing.T) {
 		t.Errorf("the inherited server has data: %s", keys)
 	}
 }
+
+func TestCleanSkipsATestUntilItEnds(t *testing.T) {
+	testtier.Needs(t, testtier.Redis)
+	t.Parallel()
+	root, alive := t.TempDir(), filepath.Join(t.TempDir(), "alive")
+	running := command(t, "app", "--results", root, "--", "sh", "-c", `touch "$0"; sleep 1000`, alive)
+	running.cmd.Env = append(running.cmd.Env, "LOCKCHAOS_POSTGRES_BIN="+t.TempDir())
+	if err := running.cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	if !stalltest.Eventually(func() bool { _, err := os.Stat(alive); return err == nil }) {
+		t.Fatalf("the command was not run: %s", &running.errOut)
+	}
+	dir := only(t, root)
+	newer := filepath.Join(root, "29990101-030000-1")
+	if err := os.CopyFS(newer, os.DirFS(dir)); err != nil {
+		t.Fatal(err)
+	}
+	copyResult(t, dir, root, 1)
+	command(t, "clean", "--keep", "1", "--results", root).expect(t, results.ExitExpected, "1 removed (20260101-030000-1), 1 kept, 1 still running")
+	if err := running.cmd.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	running.wait(t)
+	command(t, "clean", "--keep", "1", "--results", root).expect(t, results.ExitExpected, "1 removed ("+filepath.Base(dir)+"), 1 kept")
+}

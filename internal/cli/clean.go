@@ -27,7 +27,7 @@ func rangeOf(dirs []string) string {
 	}
 }
 
-const cleanHelp = `clean deletes old results from the results directory. It keeps the newest results of each test, such as each suite or each search, and does not ask for confirmation.`
+const cleanHelp = `clean deletes old results from the results directory. It keeps the newest results of each test, such as each suite or each search, and skips the tests that are still running. It does not ask for confirmation.`
 
 func cleanCommand() *cobra.Command {
 	var keep int
@@ -42,7 +42,7 @@ func cleanCommand() *cobra.Command {
 			if keep < 1 {
 				return exit.Usage(fmt.Errorf("--keep %d: expected 1 or more", keep))
 			}
-			old, kept, err := kinds.Surplus(root, keep)
+			old, kept, running, err := kinds.Surplus(root, keep)
 			if absent := errors.Is(err, fs.ErrNotExist); err != nil && (!absent || cmd.Flags().Changed("results")) {
 				return exit.Usage(err)
 			}
@@ -51,7 +51,11 @@ func cleanCommand() *cobra.Command {
 					return exit.Harness(err)
 				}
 			}
-			fmt.Fprintf(cmd.OutOrStdout(), "clean-up of %s: %d removed%s, %d kept\n", root, len(old), rangeOf(old), kept)
+			line := fmt.Sprintf("clean-up of %s: %d removed%s, %d kept", root, len(old), rangeOf(old), kept)
+			if running > 0 {
+				line += fmt.Sprintf(", %d still running", running)
+			}
+			fmt.Fprintln(cmd.OutOrStdout(), line)
 			return nil
 		},
 	}

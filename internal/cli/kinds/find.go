@@ -135,11 +135,15 @@ func Newest(root string, fits func(*results.Result) bool) (*results.Result, erro
 }
 
 // Surplus returns the folders in root beyond the newest ones of each series, the oldest first. It also returns
-// the number of the others.
-func Surplus(root string, keep int) (old []string, kept int, err error) {
+// the number of the others. A running test is never surplus, and takes the place of no finished one.
+func Surplus(root string, keep int) (old []string, kept, running int, err error) {
 	dirs, err := results.Batches(root)
 	newer := map[results.Series]int{}
 	for _, dir := range slices.Backward(dirs) {
+		if results.IsInUse(dir) {
+			running++
+			continue
+		}
 		series := Open(dir).Series()
 		newer[series]++
 		if newer[series] > keep {
@@ -147,5 +151,5 @@ func Surplus(root string, keep int) (old []string, kept int, err error) {
 		}
 	}
 	slices.Reverse(old)
-	return old, len(dirs) - len(old), err
+	return old, len(dirs) - len(old) - running, running, err
 }

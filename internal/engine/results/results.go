@@ -60,7 +60,7 @@ func HistoryPath(dir string) string {
 // DefaultRoot is the default directory for the results of all calls.
 const DefaultRoot = "results/runs"
 
-// NewBatch creates the directory for the results of one call of chaos run.
+// NewBatch creates the directory for the results of one call. The directory counts as in use until this process ends.
 func NewBatch(root string, now time.Time) (string, error) {
 	if err := os.MkdirAll(root, 0o755); err != nil {
 		return "", fmt.Errorf("results directory: %w", err)
@@ -69,6 +69,7 @@ func NewBatch(root string, now time.Time) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("results directory: %w", err)
 	}
+	markInUse(dir)
 	return dir, os.Chmod(dir, 0o755)
 }
 
