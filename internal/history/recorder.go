@@ -109,6 +109,9 @@ func (r *Recorder) Put(e *Event) {
 	if e.Kind == Record && len(r.Threads) > 0 {
 		r.anyThread(e)
 	}
+	if r.header.System == External {
+		e.noteSent()
+	}
 	e.Owner, e.Code, e.Text = short(e.Owner), short(e.Code), short(e.Text)
 	if r.w != nil {
 		r.line.Reset()

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"lockchaos/internal/cli/exit"
@@ -16,6 +17,7 @@ import (
 	"lockchaos/internal/sys/gate"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/redact"
 )
 
 // Begin gives a result its folder, and records there that the call has begun. The folder is into, or else a new
@@ -30,6 +32,7 @@ func Begin(r *results.Result, root, into string) (err error) {
 	} else {
 		planned := kinds.Open(into)
 		r.Dir, r.Name, r.Call = into, planned.Name, planned.Call
+		redact.KeepIn(into)
 	}
 	if err == nil {
 		err = kinds.Begin(r)
@@ -52,6 +55,7 @@ func End(ctx context.Context, r *results.Result, outcome error) error {
 		r.WrongFlag = flag.Name
 	}
 	files, _ := os.ReadDir(r.Dir) // End reports a folder that is gone
+	files = slices.DeleteFunc(files, func(f os.DirEntry) bool { return f.Name() == redact.SentFile })
 	wrongCall := code == results.ExitUsage && r.Name == "" && len(files) == 1
 	if wrongCall { // it must not become the latest result
 		return errors.Join(outcome, os.RemoveAll(r.Dir))

@@ -92,6 +92,18 @@ func lockOf(m *results.Manifest) (lock, error) {
 	return options.Lock, err
 }
 
+// keysOf returns the keys that the manifest names for its lock.
+func keysOf(m *results.Manifest) []string {
+	var options struct {
+		Lock, Subject struct {
+			Key   string
+			Fixed []string `json:"fixed_keys"`
+		}
+	}
+	_ = json.Unmarshal(m.Options, &options) // the replay reports wrong options
+	return append(options.Subject.Fixed, options.Subject.Key, options.Lock.Key)
+}
+
 // Command returns the command of the host of a saved run, or nil.
 func Command(m *results.Manifest) []string {
 	l, _ := lockOf(m) // the replay reports wrong options

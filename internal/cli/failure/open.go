@@ -47,10 +47,12 @@ type Opened struct {
 	index     index
 	// saved is the lock in the file, and lock the same with the values of the receiver.
 	saved, lock lock
-	incident    string
-	programs    string        // the folder of the receiver's virtual environment, or ""
-	versions    []string      // of the modules in the sender's Go adapter
-	tree        *sources.Tree // nil if the adapter runs in a folder of which we do not know the sender's version
+	// keys are those of the lock in the file. lackingInKeys names the values in them that the receiver has not given.
+	keys, lackingInKeys []string
+	incident            string
+	programs            string        // the folder of the receiver's virtual environment, or ""
+	versions            []string      // of the modules in the sender's Go adapter
+	tree                *sources.Tree // nil if the adapter runs in a folder of which we do not know the sender's version
 }
 
 // Close removes the folder.
@@ -151,7 +153,7 @@ func (o *Opened) adopt(repeat string) error {
 		return fmt.Errorf("%s: scenario %q and guard %q name no run", results.ManifestFile, m.Scenario, m.Guard)
 	}
 	o.saved, _ = lockOf(m) // the replay reports wrong options
-	o.lock, o.versions = o.saved, m.Adapter
+	o.lock, o.versions, o.keys = o.saved, m.Adapter, keysOf(m)
 	if m.Incident != nil {
 		o.incident = m.Incident.Kind
 	}

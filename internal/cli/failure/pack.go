@@ -66,7 +66,7 @@ func Pack(ctx context.Context, dir, name string, extras Extras, about *results.I
 	x, now, p := index{}, was, &Packed{}
 	if !extras.Values {
 		now = was.redacted()
-		redact.Learn(was.Command)
+		redact.LearnJSON(run.Manifest.Options)
 	}
 	if isAdapter {
 		x, now.Command = project.describe(ctx, dir, was.Command), project.portable(now.Command)

@@ -80,7 +80,6 @@ func (o *Opened) Supply(values, own []string) error {
 	_, ofSettings := o.lock.running(nil).variables()
 	switch {
 	case all == 0 && values == nil:
-		return nil
 	case len(values) == all:
 		o.lock = o.lock.with(values)
 	case values == nil || own != nil && len(values) == ofSettings:
@@ -94,10 +93,11 @@ func (o *Opened) Supply(values, own []string) error {
 	default:
 		return fmt.Errorf("--value: got %s, but the file lacks %d", plural.Count(len(values), "value"), all)
 	}
-	if reflect.DeepEqual(o.lock, o.saved) {
+	keys := o.keysWithValues(own)
+	if reflect.DeepEqual(o.lock, o.saved) && len(keys) == 0 {
 		return nil
 	}
-	w := rewriter{o.lock, unchanged}
+	w := rewriter{o.lock, func(text string) string { return cmp.Or(keys[text], text) }}
 	for _, name := range []string{results.ManifestFile, results.ScenarioFile} {
 		data, err := maxUnpacked.ReadRegular(filepath.Join(o.Run, name))
 		if errors.Is(err, fs.ErrNotExist) { // a schedule has no scenario
@@ -113,10 +113,31 @@ func (o *Opened) Supply(values, own []string) error {
 	return nil
 }
 
+// keysWithValues returns the true key for each key with placeholders, because a replay must watch that key.
+func (o *Opened) keysWithValues(own []string) map[string]string {
+	keys := map[string]string{}
+	for _, saved := range o.keys {
+		key := saved
+		if own != nil {
+			key, _ = redact.WithValues(key, own) // the saved command may have the rest
+		}
+		key, lacking := redact.WithValues(key, o.lock.Command, o.lock.Settings, o.lock.Options)
+		o.lackingInKeys = append(o.lackingInKeys, lacking...)
+		if key != saved {
+			keys[saved] = key
+		}
+	}
+	return keys
+}
+
 // CheckValues returns an error if a command, or the settings that it gets, lack a value. again is this call of replay.
 func (o *Opened) CheckValues(command []string, again string) error {
-	if _, n := o.lock.running(command).variables(); n == 0 || !redact.IsAdapter(command) {
+	switch _, n := o.lock.running(command).variables(); {
+	case !redact.IsAdapter(command), n == 0 && o.lackingInKeys == nil:
 		return nil
+	case n == 0:
+		return fmt.Errorf("the key of the lock contains the value of %s, which the file lacks. Give your adapter that value, and replay again\nOr ask the sender to run:\n  %s",
+			oneLine(plural.List(o.lackingInKeys, "and")), o.packAgain("--show-values"))
 	}
 	with, n := o.saved.running(command).variables()
 	adapter := strings.Join(with.Command, " ")

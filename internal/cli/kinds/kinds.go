@@ -32,6 +32,7 @@ func described[T any, P interface {
 
 // Open reads the result in a folder, see Read.
 func Open(dir string) *results.Result {
+	results.RecallSent(dir) // it may be a part of a suite
 	r := Read(os.DirFS(dir), ".")
 	r.LiesIn(dir)
 	return r
@@ -57,6 +58,9 @@ func Read(fsys fs.FS, dir string) *results.Result {
 var partName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]*$`)
 
 func readCall(fsys fs.FS, dir string) (*results.Result, error) {
+	if sent, err := ReadFile(fsys, path.Join(dir, redact.SentFile)); err == nil {
+		redact.Recall(sent)
+	}
 	text, err := ReadFile(fsys, path.Join(dir, results.ResultFile))
 	if err != nil {
 		return nil, err

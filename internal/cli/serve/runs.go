@@ -112,6 +112,9 @@ func (s *server) file(w http.ResponseWriter, r *http.Request, root *os.Root, p s
 		showError(w, http.StatusNotFound, errNoFile)
 		return
 	}
+	if run, err := results.OpenRun(filepath.Join(s.Root, filepath.FromSlash(path.Dir(p)))); err == nil {
+		redact.LearnJSON(run.Manifest.Options)
+	}
 	if data, err = redact.File(name, data); err != nil {
 		showError(w, http.StatusUnprocessableEntity, errors.New("this file is damaged, so it cannot be redacted"))
 		return

@@ -44,6 +44,7 @@ func Copy(from, to string) (damaged []string, err error) {
 		return nil, err
 	}
 	defer os.RemoveAll(half)
+	learnAdapters(from, files)
 	names := renamingsOf(found)
 	for _, name := range files {
 		file := filepath.Join(from, name)
@@ -69,6 +70,16 @@ func Copy(from, to string) (damaged []string, err error) {
 		}
 	}
 	return damaged, cmp.Or(os.Chmod(half, 0o755), os.Rename(half, to))
+}
+
+// learnAdapters reads the manifests, because a history does not say which values its adapter was given.
+func learnAdapters(dir string, files []string) {
+	for _, name := range files {
+		var m results.Manifest
+		if filepath.Base(name) == results.ManifestFile && results.Load(filepath.Join(dir, filepath.Dir(name)), results.ManifestFile, &m) == nil {
+			redact.LearnJSON(m.Options)
+		}
+	}
 }
 
 // filesIn lists the files to copy. The data comes before the pages, because redact learns from it what they may quote.

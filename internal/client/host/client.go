@@ -135,6 +135,9 @@ func (c *Client) Close(ctx context.Context) error {
 func (c *Client) expect(id int64, w waiter) error {
 	if w.init != nil {
 		c.isAdapter.Store(w.init.IsAdapter)
+		if w.init.IsAdapter {
+			redact.LearnSettings(w.init.Options)
+		}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/internal/commands/app/verdict"
 	"lockchaos/internal/protocol/rediscmd"
+	"lockchaos/internal/text/redact"
 )
 
 // command is one command of a Redis client.
@@ -88,6 +89,7 @@ func (s *keySpec) parse(raw [][]byte) *command {
 	for i, w := range raw {
 		c.words[i] = string(w)
 	}
+	redact.Sent(c.words...)
 	c.Command = rediscmd.Parse(c.words)
 	if c.Action == rediscmd.Script && !c.Unclear {
 		c.script = strings.ToLower(c.words[1])

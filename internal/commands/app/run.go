@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/cluster/local/process"
 	"lockchaos/internal/commands/app/trap"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/redact"
 )
 
 // Command is the application's own test.
@@ -142,6 +143,7 @@ func (p *child) wait(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	r.Output, r.stdout, r.Took = p.output(), p.out.String(), time.Since(p.started)
+	redact.Sent(r.Output) // a report quotes the reason of a failure, and compares the output
 	r.Failed, r.exit = !p.Cmd.ProcessState.Success() || r.stopped > 0, p.Exit()
 	return r, nil
 }

@@ -3,6 +3,8 @@ package app
 import (
 	"strings"
 	"unicode"
+
+	"lockchaos/internal/text/redact"
 )
 
 // keyPattern returns the name of a key with * in place of each number, id and e-mail address. It
@@ -28,6 +30,7 @@ func keyPattern(key string) string {
 		return key
 	}
 	b.WriteString(key[from:])
+	redact.Sent(b.String())
 	return b.String()
 }
 

@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/commands/app/verdict"
 	"lockchaos/internal/protocol/pgwire"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/redact"
 )
 
 // sqlConn is one connection of the application to PostgreSQL. The observer's mu guards its transaction
@@ -38,6 +39,7 @@ type savepoint struct {
 func (s *sqlConn) Send(ctx context.Context, st pgwire.Statement) func(pgwire.Outcome) {
 	var w *Write
 	s.seen.Add(1)
+	redact.Sent(append([]string{st.Text}, st.Values...)...)
 	tables, calls := s.writers.calledBy(st.Text)
 	if calls && (st.Kind == pgwire.Read || st.Kind == pgwire.Lock) {
 		st.Kind = pgwire.Write

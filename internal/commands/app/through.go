@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/commands/app/relay"
 	"lockchaos/internal/commands/app/verdict"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/redact"
 )
 
 // service is a TCP service other than Redis and PostgreSQL, behind a relay.
@@ -117,6 +118,7 @@ func (o *observer) relayed(name string, from *sender) relay.Hook {
 		} else if m := readable.FindSubmatch(start); m != nil {
 			w.Text, w.Values = name+": "+keyPattern(string(m[1])), valuesOf(string(m[1]))
 		}
+		redact.Sent(append([]string{w.Text}, w.words...)...)
 		if request == nil || request.Changes() {
 			o.write(ctx, w)
 		} else {

@@ -31,6 +31,7 @@ import (
 
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/redact"
 )
 
 // The files of a run.
@@ -70,6 +71,7 @@ func NewBatch(root string, now time.Time) (string, error) {
 		return "", fmt.Errorf("results directory: %w", err)
 	}
 	markInUse(dir)
+	redact.KeepIn(dir)
 	return dir, os.Chmod(dir, 0o755)
 }
 
@@ -193,6 +195,7 @@ func Load(dir, name string, v any) error {
 	if inBrowser {
 		return errors.ErrUnsupported
 	}
+	RecallSent(dir)
 	path := filepath.Join(dir, name)
 	if err := Regular(path); err != nil {
 		return err

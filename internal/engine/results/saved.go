@@ -12,6 +12,7 @@ import (
 	"lockchaos/checker/oracle"
 	"lockchaos/checker/timeline"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/redact"
 )
 
 // Saved is a run with its saved verdict.
@@ -73,7 +74,12 @@ func (s *Saved) History() (*history.History, error) {
 	if s.Loaded != nil {
 		return s.Loaded, nil
 	}
-	return open(HistoryPath(s.Dir))
+	h, err := open(HistoryPath(s.Dir))
+	if err == nil && s.Manifest != nil && h.Header.System == history.External {
+		redact.LearnJSON(s.Manifest.Options)
+		h.NoteSent()
+	}
+	return h, err
 }
 
 // Timeline returns the data for drawing the run. The first call reads the history. It returns nil

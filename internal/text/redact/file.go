@@ -49,14 +49,16 @@ func FileWith(name string, data []byte, edit func(text []byte) []byte) ([]byte, 
 	return nil, ErrFormat
 }
 
-func ofJSON(data []byte) ([]byte, error) {
+func ofJSON(data []byte) ([]byte, error) { return changeJSON(data, Value[any]) }
+
+func changeJSON(data []byte, change func(any) any) ([]byte, error) {
 	var was any
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.UseNumber()
 	if err := d.Decode(&was); err != nil {
 		return nil, err
 	}
-	now := Value(was)
+	now := change(was)
 	rest := data[d.InputOffset():]
 	if reflect.DeepEqual(was, now) && len(bytes.TrimSpace(rest)) == 0 {
 		return data, nil
@@ -68,31 +70,6 @@ func ofJSON(data []byte) ([]byte, error) {
 	}
 	err := e.Encode(now)
 	return b.Bytes(), err
-}
-
-// ofHistory leaves out a last line that a kill has cut off.
-func ofHistory(data []byte) ([]byte, error) {
-	var header struct{ System string }
-	first, _, _ := bytes.Cut(data, []byte("\n"))
-	isExternal := json.Unmarshal(first, &header) == nil && header.System == "external"
-	now := make([]byte, 0, len(data))
-	for line := range bytes.Lines(data) {
-		isWhole := bytes.HasSuffix(line, []byte("\n")) || json.Valid(line)
-		if !isWhole {
-			break
-		}
-		if isExternal && !areShown.Load() && bytes.Contains(line, []byte(`"text":`)) {
-			line = ofOldMessage(line)
-		}
-		if text := string(line); strings.Contains(text, `\`) || plain(text) != text { // most lines need no decoding
-			var err error
-			if line, err = ofJSON(line); err != nil {
-				return nil, err
-			}
-		}
-		now = append(now, line...)
-	}
-	return now, nil
 }
 
 // ofYAML drops the comments, which may quote anything.

@@ -27,6 +27,10 @@ var known struct {
 // Learn makes Value find the values of a command in each text that quotes it, such as an error.
 func Learn(command []string) {
 	words := Split(command)
+	if IsAdapter(command) {
+		notePublic(words)
+		addForms(ofAdapter, formsOfCommand(command)...)
+	}
 	if len(words) > 1 && command[0] == "env" && variable.MatchString(command[1]) { // the user need not have typed it
 		words = words[1:]
 	}
@@ -34,6 +38,9 @@ func Learn(command []string) {
 		remember(words[0].Public, words)
 	}
 }
+
+// LearnSettings makes Value find the settings of an adapter in the texts that its lock sends.
+func LearnSettings(settings map[string]any) { addForms(ofAdapter, formsOfSettings(settings)...) }
 
 // A value with fewer characters than shortestGiven may appear in a message by chance.
 const shortestGiven = 6

@@ -1,5 +1,6 @@
 // Package redact keeps the values of an adapter's flags, variables and settings, and the private words of its messages,
-// out of everything that leaves the machine. It never asks whether a value is a secret. A word stays only if its place
+// out of everything that leaves the machine, also if its lock has put them into a key, an owner value or a command.
+// It never asks whether a value is a secret. A word stays only if its place
 // shows that it is a name.
 //
 // Value is the one step that does this. A format passes its content through Value before it escapes or wraps any text,
@@ -7,7 +8,9 @@
 package redact
 
 import (
+	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"reflect"
 	"strings"
@@ -80,27 +83,73 @@ func copied(v reflect.Value) reflect.Value {
 			now.SetMapIndex(copied(key), copied(inner))
 		}
 		if object, ok := now.Interface().(map[string]any); ok && !areShown.Load() {
-			redactFields(object)
+			redactFields(object, v.Interface().(map[string]any))
 		}
 	}
 	return now
 }
 
+// redactedKeys returns the fields of an object that have keys of a lock, with placeholders.
+func redactedKeys(object map[string]any) (now map[string]any) {
+	set := func(name string, v any) {
+		if now == nil {
+			now = map[string]any{}
+		}
+		now[name] = v
+	}
+	key, _ := object["key"].(string)
+	isOfLock := strings.Contains(key, "{lock}") || object["command"] != nil || object["series"] != nil // a bug has a key too
+	if key != "" && isOfLock {
+		set("key", plain(currentForms().redact(key)))
+	}
+	if pattern, ok := object["pattern"].(string); ok {
+		set("pattern", plain(currentForms().redact(pattern)))
+	}
+	if keys := texts(object["fixed_keys"]); keys != nil {
+		for i := range keys {
+			keys[i] = plain(currentForms().redact(keys[i]))
+		}
+		set("fixed_keys", list(keys))
+	}
+	return now
+}
+
+var isCommit = words(`[0-9a-f]{40,64}`)
+
 // redactFields redacts the fields of an object that have values without any text around them.
-func redactFields(object map[string]any) {
+func redactFields(object, was map[string]any) {
+	maps.Copy(object, redactedKeys(was))
+	if commit, ok := was["commit"].(string); ok && isCommit.MatchString(commit) { // a variable of a CI service has it too
+		object["commit"] = commit
+	}
 	if command := texts(object["command"]); IsAdapter(command) {
 		object["command"] = list(Command(command))
 	}
 	if call := texts(object["call"]); call != nil {
 		object["call"] = list(Call(call))
 	}
-	for _, name := range []string{"lock", "subject"} { // of a scenario, and of a search
+	eachSettings(object, func(lock map[string]any, field string, settings map[string]any) {
+		lock[field] = Settings(texts(lock["command"]), settings)
+	})
+}
+
+// eachSettings visits the settings of the lock of a scenario or a search.
+func eachSettings(object map[string]any, visit func(lock map[string]any, field string, settings map[string]any)) {
+	for _, name := range []string{"lock", "subject"} {
 		lock, _ := object[name].(map[string]any)
 		for _, field := range []string{"settings", "options"} {
 			if settings, ok := lock[field].(map[string]any); ok {
-				lock[field] = Settings(texts(lock["command"]), settings)
+				visit(lock, field, settings)
 			}
 		}
+	}
+}
+
+// LearnJSON learns the commands and settings in a part of a saved result.
+func LearnJSON(data []byte) {
+	var v any
+	if json.Unmarshal(data, &v) == nil {
+		learnFrom(v)
 	}
 }
 
@@ -110,9 +159,15 @@ func learnFrom(v any) {
 	case map[string]any:
 		Learn(texts(v["command"]))
 		Call(texts(v["call"]))
+		eachSettings(v, func(lock map[string]any, _ string, settings map[string]any) {
+			if IsAdapter(texts(lock["command"])) {
+				LearnSettings(settings)
+			}
+		})
 		for _, inner := range v {
 			learnFrom(inner)
 		}
+		redactedKeys(v) // it notes their values
 	case []any:
 		for _, inner := range v {
 			learnFrom(inner)

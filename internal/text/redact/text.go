@@ -28,10 +28,18 @@ func Lock(text string) string {
 		return Mark
 	}
 	if len(command) < 2 || Values(command) == nil { // one word may be a library with its options
-		return text
+		return withRedactedKey(prefix) + text[len(prefix):]
 	}
 	Learn(command)
-	return prefix + program.Line(Command(command)) + suffix
+	return withRedactedKey(prefix) + program.Line(Command(command)) + suffix
+}
+
+var keyInPrefix = lazy.Compile(`key=\S*`)
+
+func withRedactedKey(prefix string) string {
+	return keyInPrefix.ReplaceAllStringFunc(prefix, func(word string) string {
+		return "key=" + currentForms().redact(strings.TrimPrefix(word, "key="))
+	})
 }
 
 // shellWord matches a word as program.Quote writes it, also if a limit has cut off its end.
@@ -62,7 +70,7 @@ func finished(text string) string {
 	if areShown.Load() {
 		return Unmarked(text)
 	}
-	text = withoutKnown(withoutPrivateWords(text))
+	text = withoutSent(withoutKnown(withoutPrivateWords(text)))
 	if strings.Contains(text, "://") {
 		text = login.ReplaceAllString(text, "${1}"+Mark+"${2}")
 	}
