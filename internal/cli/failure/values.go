@@ -137,7 +137,7 @@ func (o *Opened) CheckValues(command []string, again string) error {
 		return nil
 	case n == 0:
 		return fmt.Errorf("the key of the lock contains the value of %s, which the file lacks. Give your adapter that value, and replay again\nOr ask the sender to run:\n  %s",
-			oneLine(plural.List(o.lackingInKeys, "and")), o.packAgain("--show-values"))
+			oneLine(plural.List(slices.Compact(slices.Sorted(slices.Values(o.lackingInKeys))), "and")), o.packAgain("--show-values"))
 	}
 	with, n := o.saved.running(command).variables()
 	adapter := strings.Join(with.Command, " ")

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/internal/cluster/witness"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/redact"
 )
 
 // Names has the user's word on keys. In a pattern, * stands for any text.
@@ -174,11 +175,13 @@ var (
 )
 
 // withoutRandomWords is keyPattern, but also replaces words such as 3NxQ7bLk.
-func withoutRandomWords(key string) string {
+func withoutRandomWords(key string) string { return redact.SentAs(key, withoutRandomParts) }
+
+func withoutRandomParts(key string) string {
 	if witness.HasID(key) {
-		return keyPattern(key)
+		return withoutIDs(key)
 	}
-	return keyPattern(longWord.ReplaceAllStringFunc(key, func(word string) string {
+	return withoutIDs(longWord.ReplaceAllStringFunc(key, func(word string) string {
 		if n := len(mixture.FindAllStringIndex(word, -1)); n >= 3 && (strings.ContainsAny(word, "0123456789") || 4*n >= len(word)) {
 			return "*"
 		}

@@ -9,7 +9,9 @@ import (
 
 // keyPattern returns the name of a key with * in place of each number, id and e-mail address. It
 // keeps the number of the database. It must be fast, because it runs for each write of the application.
-func keyPattern(key string) string {
+func keyPattern(key string) string { return redact.SentAs(key, withoutIDs) }
+
+func withoutIDs(key string) string {
 	var b strings.Builder
 	from := 0
 	for at := databaseLength(key); at < len(key); {
@@ -30,7 +32,6 @@ func keyPattern(key string) string {
 		return key
 	}
 	b.WriteString(key[from:])
-	redact.Sent(b.String())
 	return b.String()
 }
 

@@ -2,7 +2,10 @@ package app
 
 import (
 	"fmt"
+	"regexp"
 	"testing"
+
+	"lockchaos/internal/text/redact"
 )
 
 func TestShape(t *testing.T) {
@@ -22,6 +25,15 @@ func TestShape(t *testing.T) {
 	} {
 		if got := fmt.Sprint(keyPattern(key), " ", valuesOf(key)); got != want {
 			t.Errorf("%s: %s, want %s", key, got, want)
+		}
+	}
+}
+
+func TestThePatternOfAKeyHidesItsValues(t *testing.T) {
+	redact.Learn([]string{"./job-of-patterns", "--token", "Hush4Word-7-tail", "--tenant", "zebracorp"})
+	for _, shape := range []func(string) string{keyPattern, withoutRandomWords} {
+		if got := redact.Value("SET " + shape("zebracorp:42:Hush4Word-7-tail")); regexp.MustCompile(`Hush|Word|tail|zebra`).MatchString(got) {
+			t.Errorf("got %s", got)
 		}
 	}
 }

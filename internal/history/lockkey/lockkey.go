@@ -7,10 +7,12 @@ import (
 	"strings"
 
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/redact"
 )
 
 // Note tells the user which key we have learnt.
 func Note(client, key string) string {
+	redact.Sent(key)
 	words := fmt.Sprintf("chaos watched the Redis key %q, because %s stores its lock there.", key, client)
 	if strings.Contains(key, "{lock}") {
 		words += " {lock} stands for the name of the lock."

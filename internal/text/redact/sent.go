@@ -117,6 +117,19 @@ func Sent(texts ...string) {
 	}
 }
 
+// SentAs is like Sent for a text of which we show only a shape, such as a key with * in place of each number. It
+// returns that shape.
+func SentAs(text string, shape func(string) string) string {
+	const fewestLeft = 4 // fewer characters of a value tell nothing, and may appear anywhere
+	for _, h := range currentForms().find(text) {
+		before, value := shape(text[:h.from]), shape(text[h.from:h.to])
+		if value == text[h.from:h.to] || len(strings.ReplaceAll(value, "*", "")) >= fewestLeft {
+			noteHits(before+value+shape(text[h.to:]), []hit{{span{len(before), len(before) + len(value)}, h.label}})
+		}
+	}
+	return shape(text)
+}
+
 // redact returns a text that a lock has sent, with placeholders.
 func (x formIndex) redact(text string) string {
 	hits := x.find(text)
