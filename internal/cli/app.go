@@ -244,11 +244,12 @@ func (o *appOptions) unusedServers() string {
 	return fmt.Sprintf("chaos does not use %s. To test there, and change the data there, pass %s.", strings.Join(servers, ", or "), strings.Join(flags, " and "))
 }
 
-// failed returns the error of an experiment. The command may have failed because a private server lacks its data.
+// failed returns the error of an experiment. The command may have failed because a private server lacks its data,
+// and the test is then inconclusive.
 func (o *appOptions) failed(err error) error {
 	err = exit.Harness(err)
 	if unused := o.unusedServers(); unused != "" && exit.Code(err) == results.ExitUsage {
-		return fmt.Errorf("%w\n%s", err, unused)
+		return exit.With(results.ExitInconclusive, fmt.Errorf("%w\n%s", err, unused))
 	}
 	return err
 }

@@ -99,16 +99,16 @@ func TestAppLeavesInheritedServersAlone(t *testing.T) {
 	}{
 		{"--only expire --quiet 1", others + oneHold, results.ExitInconclusive},
 		{"--only expire --quiet 1 --require-answer=false", oneHold, results.ExitExpected},
-		{"--only expire", "false", results.ExitUsage},
-		{"--twice", "false", results.ExitUsage},
-		{"--twice --setup false", "true", results.ExitUsage},
+		{"--only expire", "false", results.ExitInconclusive},
+		{"--twice", "false", results.ExitInconclusive},
+		{"--twice --setup false", "true", results.ExitInconclusive},
 	} {
 		c := command(t, append(strings.Fields("app --results "+t.TempDir()+" "+test.flags), "--", "sh", "-c", test.job)...)
 		c.cmd.Env = append(c.cmd.Env, "REDIS_URL=redis://"+server.Addr, "CACHE_URL=redis://"+server.Addr+"/1", "REDIS_QUEUE_HOST="+host, "REDIS_QUEUE_PORT="+port,
 			"SENTINEL_NODES="+server.Addr, "DATABASE_URL=postgres://"+server.Addr+"/shop", "LOCKCHAOS_POSTGRES_BIN="+t.TempDir())
 		const flags = "pass --redis ADDRESS and --postgres ADDRESS."
 		code := c.run(t)
-		if code != test.code || !strings.Contains(c.out.String(), flags) || strings.Contains(c.errOut.String(), flags) != (code == results.ExitUsage) {
+		if code != test.code || !strings.Contains(c.out.String(), flags) || strings.Contains(c.errOut.String(), flags) != strings.Contains(test.flags+" "+test.job, " false") {
 			t.Errorf("%s: exit code %d, expected %d:\n%s", test.flags, code, test.code, c.all())
 		}
 	}
