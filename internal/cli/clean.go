@@ -6,11 +6,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/engine/results"
 )
 
@@ -27,7 +29,7 @@ func rangeOf(dirs []string) string {
 	}
 }
 
-const cleanHelp = `clean deletes old results from the results directory. It keeps the newest results of each test, such as each suite or each search, and skips the tests that are still running. It does not ask for confirmation.`
+const cleanHelp = `clean deletes old results from the results directory. It keeps the newest results of each test, such as each suite or each search, and skips the tests that are still running. If the newest result of a test is not green in the trend, clean also keeps the last green one. It does not ask for confirmation.`
 
 func cleanCommand() *cobra.Command {
 	var keep int
@@ -46,6 +48,13 @@ func cleanCommand() *cobra.Command {
 			if absent := errors.Is(err, fs.ErrNotExist); err != nil && (!absent || cmd.Flags().Changed("results")) {
 				return exit.Usage(err)
 			}
+			baselines, err := serve.LastGreen(root)
+			if err != nil {
+				return exit.Harness(err)
+			}
+			kept += len(old)
+			old = slices.DeleteFunc(old, func(dir string) bool { return slices.Contains(baselines, dir) })
+			kept -= len(old)
 			for _, dir := range old {
 				if err := os.RemoveAll(dir); err != nil {
 					return exit.Harness(err)

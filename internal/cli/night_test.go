@@ -132,6 +132,10 @@ func TestOnlyANewFailureMakesANightRed(t *testing.T) {
 			}
 			contains(t, where, page, failure, "nothing new")
 		}
+		command(t, "clean", "--keep", "1", "--results", root).expect(t, results.ExitExpected, "2 removed", "2 kept")
+		if got := trendOf(reported(t, root, "--trend")); !slices.Equal(got, []string{"passed", "failed"}) {
+			t.Errorf("after a clean-up, the trend is %q", got)
+		}
 	}
 }
 

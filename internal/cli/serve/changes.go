@@ -3,6 +3,7 @@ package serve
 import (
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"lockchaos/internal/cli/kinds"
@@ -32,13 +33,29 @@ func (s *server) judge(series []*batch) []judged {
 		if d == nil {
 			d = s.decide(b, green, series[age+1:len(all)])
 		}
-		if d.Outcome == notWorse || d.Outcome == accepted {
+		if d.isGreen() {
 			green = slices.Insert(green, 0, b)
 		}
 		all[age] = judged{b, d}
 	}
 	return all
 }
+
+// LastGreen returns the folders in root without which the trend would lose a regression: the last green result of each
+// series whose newest one is not green. A nightly job saves its decisions, and needs none.
+func LastGreen(root string) (dirs []string, err error) {
+	s := &server{Options: Options{Root: root}, cache: map[string]cached{}}
+	all, _, _, err := s.suites()
+	for _, series := range all {
+		nights := s.judge(series)
+		if i := slices.IndexFunc(nights, judged.isGreen); i > 0 && nights[0].saved == nil {
+			dirs = append(dirs, filepath.Join(root, nights[i].Name))
+		}
+	}
+	return dirs, err
+}
+
+func (d *decision) isGreen() bool { return d.Outcome == notWorse || d.Outcome == accepted }
 
 // baseline returns the batch that compare would take, or nil. older has the newest first.
 func baseline(b *batch, older []*batch) *batch {
