@@ -92,3 +92,32 @@ func TestALongJobIsAnOverrunOnlyWithoutAWatchdog(t *testing.T) {
 		}
 	}
 }
+
+// The holder is within its lease, so neither its long work nor a stall explains the second one.
+func TestAFaultThatEndsASessionExplainsTheSecondHolder(t *testing.T) {
+	const lines = `ttl=1000
+10.5 record n1 set w1 session=true
+10-11 w1 acquire ok
+12-13 w1 read ok v=0
+200 fault f1 reset start w1>n1 try=1
+201 fault f1 reset proved w1>n1
+203 record n1 expire w1 session=true
+210.5 record n1 set w2 session=true
+210-211 w2 acquire ok
+212-213 w2 read ok v=0
+220-221 w2 write ok v=1
+230.5 record n1 delete w2 session=true
+230-231 w2 release ok
+950-951 w1 write ok v=1
+960-961 w1 release lost
+`
+	for _, stall := range []string{"", "500 stall 400\n"} {
+		v, err := Judge(historyOf(t, lines+stall))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if x := v.Incidents; len(x) != 1 || x[0].Cause != CauseLostLease || x[0].Trial != 1 {
+			t.Errorf("with %q, expected a lost lease in trial 1, got %+v", stall, x)
+		}
+	}
+}

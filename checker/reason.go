@@ -102,12 +102,13 @@ func (q *inquiry) withoutLease(p pair) reason {
 	ttl, hadNoGrant := q.r.TTL(g), !g.Held() || !p.rival.Held()
 	hasLongWork := outage.MayOverrun(hold.EndT-hold.StartT, ttl) && !q.hasRenewals
 	delay := cmp.Or(active, q.faultOfHolder(g, g.Called(), hitsWork))
+	endedEarly := g.Session() && p.rival.Got() < g.Call().T+ttl // neither long work nor a stall ends a session within its lease
 	switch {
 	case own == CauseFalseClaim:
 		return reason{cause: own, fault: active}
 	case q.r.History.Header.Unseen && min(hold.EndT, p.rival.Got())-hold.StartT <= ttl:
 		return reason{cause: CauseUnexplained}
-	case active != nil && hadNoGrant, delay != nil && own == CauseOverrun && (!hasLongWork || delay != active):
+	case active != nil && (hadNoGrant || endedEarly), delay != nil && own == CauseOverrun && (!hasLongWork || delay != active):
 		return reason{cause: CauseLostLease, fault: delay}
 	}
 	return reason{cause: own}
