@@ -45,7 +45,7 @@ func (m *scripted) playControls(ctx context.Context, t *test) error {
 			t.counted(l).SetNotApplicable(k)
 		}
 	}
-	t.meter.extend(alone.duration(t.batch))
+	t.meter.expectControls(alone.duration(t.batch))
 	t.Plan = &p
 	defer func() { t.Plan = m.Plan }()
 	return alone.play(ctx, t)

@@ -102,11 +102,14 @@ func (m *meter) follow(r *tally.Result, dir string, jobs []*job, length time.Dur
 	}
 }
 
-// extend adds the time of rounds that only the result of the earlier ones has called for.
-func (m *meter) extend(length time.Duration) {
+// expectControls adds the time of the controls, which the first announcement could not include.
+func (m *meter) expectControls(length time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.estimate.planned = m.past + length
+	if m.columns == 0 && !m.estimate.isSimulated {
+		fmt.Fprintln(m.to, answer.ControlsTake(length))
+	}
 }
 
 // followYear shows the simulation of the estimate, of whose guessed time some is done. Its pace has nothing to do with

@@ -46,6 +46,11 @@ func Takes(expected, more time.Duration) string {
 	return "This test takes about " + about(expected) + "."
 }
 
+// ControlsTake announces the rounds in which the parts of a combination are injected alone.
+func ControlsTake(expected time.Duration) string {
+	return "A combination gave no second holder, so its faults now run alone. That takes about " + about(expected) + "."
+}
+
 // Line is for a log.
 func (p Progress) Line() string {
 	words := fmt.Sprintf("%d %% done", int(100*p.Share))
