@@ -24,6 +24,7 @@ network slow network our outages against plain workers, in network namespaces an
 explore slow - explore on real servers, for each example lock (TIMES)
 generated slow test explore on generated locks and elections (LOCKS, SEED, LOCK, WITHOUT)
 clients slow - the line of a wrong command, with the newest clients
+snippets slow test each snippet of docs/clients.md under each fault, beside the stock client (RESULTS, AT_ONCE)
 libraries slow test explore for each form of each library (FORM)
 record slow test each known bug, on a version with it and one without (BUG)
 bugs slow test a default search on both versions of each fixed bug (BUG, TIMES, SEARCHES)
@@ -113,6 +114,7 @@ run() {
 	lint-all) lintAll ;;
 	generated) CASE=${LOCK:+^$LOCK\$} forHours -skip "^TestGenerated${WITHOUT:-}\$" ;;
 	libraries) CASE=${FORM:-${CASE:-}} forHours ;;
+	snippets) RESULTS=$(absolute "${RESULTS:-}") forHours -parallel 256 ;; # AT_ONCE limits the runs
 	record | bugs | bugs-short) CASE=${BUG:-${CASE:-}} forHours ;;
 	runtimes) CASE=${RUNTIME:-${CASE:-}} forHours ;;
 	servers)

@@ -13,5 +13,6 @@ forms:
   - {name: asyncio, about: redis.asyncio}
 options:
   socket_timeout: duration
+  socket_connect_timeout: duration
   retries: count
   retry_on_readonly: flag

@@ -23,17 +23,18 @@ asked_at: contextvars.ContextVar[float] = contextvars.ContextVar("asked_at")  # 
 def connect(module: Any, init: dict[str, Any]) -> Any:
     """Returns a client that notes the time of its last command: after a wait, the lease begins then."""
     host, port = init["nodes"][0].rsplit(":", 1)
-    timeout = init.get("options", {}).get("socket_timeout")
-    settings: dict[str, Any] = {"socket_timeout": timeout / 1000} if timeout else {}
-    if init.get("options", {}).get("retry_on_readonly"):
+    options = init.get("options", {})
+    settings: dict[str, Any] = {name: options[name] / 1000 for name in ("socket_timeout", "socket_connect_timeout") if options.get(name)}
+    if "retries" in options:
+        retry, backoff = (importlib.import_module(name) for name in (module.__name__ + ".retry", "redis.backoff"))
+        settings["retry"] = retry.Retry(backoff.NoBackoff(), options["retries"])
+    of_sentinels = dict(settings)
+    if options.get("retry_on_readonly"):
         settings["retry_on_error"] = [redis.exceptions.ReadOnlyError]
     if init.get("sentinel"):
-        client = sentinel_client(module.__name__, init, **settings)
+        client = sentinel_client(module.__name__, init, sentinel_kwargs=of_sentinels, **settings)
     else:
         client = module.StrictRedis(host=host, port=int(port), password=init.get("password"), **settings)
-    if "retries" in init.get("options", {}):
-        retry, backoff = (importlib.import_module(name) for name in (module.__name__ + ".retry", "redis.backoff"))
-        client.set_retry(retry.Retry(backoff.NoBackoff(), init["options"]["retries"]))
     execute = client.execute_command
 
     def timed(*words: Any, **options: Any) -> Any:

@@ -30,7 +30,7 @@ func TestTheGeneralFixEndsASimulatedOutage(t *testing.T) {
 		words                string
 	}{
 		{"single", "sentinel:read_timeout=1s:max_retries=-1", "crash", diagnosis.NoServer, "could not reach n1 for"},
-		{"redlock", "redlock:breaker=true", "server-pause", diagnosis.WaitedForAll, "Give each server its own timeout"},
+		{"redlock", "redlock:breaker=true", "server-pause", diagnosis.WaitedForAll, "With redsync, use our wrapper"},
 	} {
 		run := func(lock string) *hammered {
 			o := options(0, c.fault, lock)

@@ -83,7 +83,7 @@ func untriedRemedy(l *tally.Lock, k *catalogue.Fault) *tally.Remedy {
 		}
 		return nil
 	}
-	cures := column.CuresOf(cmp.Or(l.Client, l.SeenClient()), k.Name)
+	cures := column.CuresOf(cmp.Or(column.WithVersion(l.Client, l.Name), l.SeenClient()), k.Name)
 	if cures == nil {
 		return nil
 	}

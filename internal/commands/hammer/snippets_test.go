@@ -40,6 +40,21 @@ func TestASavedResultShowsTodaysAdvice(t *testing.T) {
 	}
 }
 
+// Promise: a saved result does not show the PING of Redisson for a version on which it causes two holders.
+func TestASavedResultOfAnOldRedissonHasNoPing(t *testing.T) {
+	const old = `{"version": 1, "rows": [{"lock": "Redisson VERSION, watchdog", "fix": {"client": "Redisson", "against": "silent", "code": "x"},
+		"mends": {"silent": {"client": "Redisson", "code": "x", "lock": "redisson@VERSION:pingConnectionInterval=2s"}}}]}`
+	for version, isSafe := range map[string]bool{"3.43.0": false, "3.44.0": true} {
+		c := saved(t)
+		if err := json.Unmarshal([]byte(strings.ReplaceAll(old, "VERSION", version)), c); err != nil {
+			t.Fatal(err)
+		}
+		if text := written(t, c, "json", ""); strings.Contains(text, "ingConnectionInterval") != isSafe {
+			t.Errorf("%s: %s", version, text)
+		}
+	}
+}
+
 // Promise: no format shows a snippet without its conditions.
 func TestEachFormatShowsANeededSnippetWithItsConditions(t *testing.T) {
 	goRedis := column.Current("go-redis", column.LostMaster)

@@ -1,4 +1,4 @@
-package column
+package column_test
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"lockchaos/internal/client/host"
 	"lockchaos/internal/testkit/redistest"
 	"lockchaos/internal/testkit/stalltest"
 )
@@ -14,13 +15,14 @@ import (
 // startCluster makes the pair one shard of a Redis Cluster. Two more masters have one slot each, so that they can vote.
 func (p *pair) startCluster(t *testing.T) {
 	ctx := t.Context()
+	p.init.Cluster = &host.ClusterInit{Addresses: map[string]string{}}
 	for range 4 {
 		_, bus := redistest.FreeAddress(t)
 		s := startWithPassword(t, "cluster-enabled yes\ncluster-node-timeout 600000\ncluster-port "+bus)
 		for _, other := range p.watchers {
 			must(t, other.Do(ctx, "CLUSTER", "MEET", "127.0.0.1", s.Port, bus).Err())
 		}
-		p.watchers, p.addresses = append(p.watchers, s), append(p.addresses, s.Addr)
+		p.watchers, p.init.Nodes = append(p.watchers, s), append(p.init.Nodes, s.Addr)
 	}
 	p.primary, p.replica = p.watchers[0], p.watchers[3]
 	must(t, p.primary.ClusterAddSlotsRange(ctx, 2, 16383).Err())

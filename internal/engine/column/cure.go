@@ -2,11 +2,15 @@ package column
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/text/lazy"
 )
 
 // This file has the settings that end an outage for which the client is to blame, and not the servers.
@@ -34,7 +38,14 @@ type Cure struct {
 
 	versionOf string // the package that Since refers to, if that is not the client
 	breaks    string // a library that waits with a blocking command
+	// harm is set if Code does harm before Since. A client of such a version gets this sentence, and neither Code nor Settings.
+	harm string
+	// longestCall is the limit that matrix_test.go checks for each call of a lock, or wholeOutage.
+	longestCall time.Duration
 }
+
+// wholeOutage is the longest outage of matrix_test.go. A call that lasts as long has no limit that we know.
+const wholeOutage = 40 * time.Second
 
 // Manual is the page that has each cure.
 const Manual = "docs/clients.md"
@@ -54,13 +65,22 @@ func AllCures() []Cure {
 	all := slices.Clone(cures)
 	for i, c := range all {
 		if c.Since != "" {
-			all[i].Caveats = append([]string{"It needs " + cmp.Or(c.versionOf, c.Client) + " " + c.Since + " or later."}, c.Caveats...)
+			needs := "It needs " + cmp.Or(c.versionOf, c.Client) + " " + c.Since + " or later. " + c.harm
+			all[i].Caveats = append([]string{strings.TrimSpace(needs)}, c.Caveats...)
+			all[i].Price += " " + onLongestCall(c.longestCall)
 		}
 	}
 	return all
 }
 
-// Current returns today's advice for a client and a trouble. A saved result shows that in place of its own, because we
+func onLongestCall(longest time.Duration) string {
+	if longest == wholeOutage {
+		return fmt.Sprintf("In our tests, one call waited through a whole outage of %.0f s.", longest.Seconds())
+	}
+	return fmt.Sprintf("In our tests, the longest call took less than %.0f s.", longest.Seconds())
+}
+
+// Current returns today's advice for a client, as in CuresOf, and a trouble. A saved result shows that in place of its own, because we
 // may have withdrawn the saved text.
 func Current(client, against string) Advice {
 	if all := CuresOf(client, against); all != nil {
@@ -69,12 +89,42 @@ func Current(client, against string) Advice {
 	return Advice{Client: client, Against: against, Otherwise: "We no longer recommend the client setting that this result has saved"}
 }
 
+// WithVersion adds the version of a client to its name, if the name of a lock has it, as "Redisson 3.43.0, fair" does.
+func WithVersion(client, lock string) string {
+	_, rest, isNamed := strings.Cut(strings.ToLower(lock), strings.ToLower(client)+" ")
+	if found := version.FindString(rest); isNamed && client != "" && found != "" {
+		return client + " " + found
+	}
+	return client
+}
+
+var version = lazy.Compile(`^\d+(\.\d+)+`)
+
+// forVersion returns the cure for the version in the name of a client. An unknown version gets the snippet, with Since.
+func (c Cure) forVersion(client string) Cure {
+	own := numbersOf(client[strings.LastIndex(client, " ")+1:])
+	if c.harm == "" || own == nil || slices.Compare(own, numbersOf(c.Since)) >= 0 {
+		return c
+	}
+	otherwise := fmt.Sprintf("%s Upgrade to %s or later, and then take the snippet from %s", c.harm, c.Since, Manual)
+	return Cure{Advice: Advice{Client: c.Client, Against: c.Against, Otherwise: otherwise}}
+}
+
+func numbersOf(text string) (numbers []int) {
+	for part := range strings.SplitSeq(version.FindString(text), ".") {
+		if n, err := strconv.Atoi(part); err == nil {
+			numbers = append(numbers, n)
+		}
+	}
+	return numbers
+}
+
 // CuresOf returns the cures of a client, which may have the name that it tells a server, such as "ioredis 5.8.2".
 func CuresOf(client, against string) (all []Cure) {
 	name, _, _ := strings.Cut(client, "(") // a framework adds its name in brackets
 	for _, cure := range AllCures() {
 		if cure.Against == against && strings.HasPrefix(strings.ToLower(name)+" ", strings.ToLower(cure.Client)+" ") {
-			all = append(all, cure)
+			all = append(all, cure.forVersion(client))
 		}
 	}
 	return all
@@ -98,7 +148,7 @@ func (c *Column) Trouble() string {
 // Cures returns the candidates for the column, with the fewest settings first. It leaves out those that the column
 // has already, and those that conflict with its settings or its library. A user's adapter has none: see CuresOf.
 func (c *Column) Cures(against string) (all []Cure) {
-	for _, cure := range CuresOf(c.Client, against) {
+	for _, cure := range CuresOf(WithVersion(c.Client, c.Lock.Title()), against) {
 		switch isRecipe := against == LostMinority; {
 		case isRecipe && c.Lock.Breaker, cure.breaks != "" && strings.HasPrefix(c.Text, cure.breaks):
 		case cure.Settings == nil, isRecipe && c.External(): // only the built-in lock has the recipe

@@ -24,7 +24,9 @@ func TestCuresOfAColumn(t *testing.T) {
 		"redlock:hardened":                        "",
 		"redlock:fail_fast=true":                  "",
 		"redsync@4.18.1:nodes=5":                  "only named",
-		"redis-py@6.4.0:nodes=sentinel":           "redis-py@6.4.0:nodes=sentinel:socket_timeout=1s",
+		"redis-py@6.4.0:nodes=sentinel":           "redis-py@6.4.0:nodes=sentinel:socket_timeout=1s:socket_connect_timeout=1s:retries=0",
+		"redisson@3.43.0:nodes=managed":           "only named",
+		"redisson@3.44.0:nodes=managed":           "redisson@3.44.0:nodes=managed:pingConnectionInterval=2s",
 		"python-redis-lock:nodes=sentinel":        "",
 		"redis-py@6.4.0:nodes=managed":            "redis-py@6.4.0:nodes=managed:socket_timeout=5s:retries=0",
 		"node-redlock:nodes=sentinel":             "node-redlock:nodes=sentinel:socketTimeout=5s:sentinelCommandTimeout=1s",
@@ -88,6 +90,19 @@ func TestCuresOfAnAnnouncedClient(t *testing.T) {
 	}
 }
 
+// Promise: no snippet for a version on which it gives the lock to a second worker.
+func TestAnOldRedissonGetsNoPing(t *testing.T) {
+	for lock, isSafe := range map[string]bool{
+		"Redisson 3.23.5, fair": false, "redisson 3.43.0 (managed)": false, "Redisson 3.9.1": false,
+		"Redisson 3.44.0": true, "Redisson 3.100.0": true, "Redisson 4.0.0": true, "my lock 1.0": true,
+	} {
+		a := Current(WithVersion(redisson, lock), Silent)
+		if said := a.Otherwise + strings.Join(a.Caveats, " "); (a.Code != "") != isSafe || a.Client != redisson || !strings.Contains(said, pingHarm) {
+			t.Errorf("%s: %+v", lock, a)
+		}
+	}
+}
+
 // The snippets in docs/clients.md are generated. A condition that many of them share stands once, and they link to it.
 func TestDocs(t *testing.T) {
 	text := secondHolder + " Protect the data with [compare-and-set](fencing.md#use-compare-and-set).\n\n" +
@@ -114,7 +129,7 @@ func TestDocs(t *testing.T) {
 
 func sectionOf(cure Cure) string {
 	if cure.Code == "" {
-		return "No setting helps. " + cure.Otherwise + ".\n"
+		return cure.Otherwise + ".\n"
 	}
 	shared := strings.NewReplacer(
 		" "+secondHolder, "",

@@ -1,5 +1,7 @@
 package column
 
+import "time"
+
 // This file has the cures of node-redis.
 
 const nodeRedis = "node-redis"
@@ -7,7 +9,7 @@ const nodeRedis = "node-redis"
 // No option of node-redis limits the wait for a reply. Its command timeout ends when the command is sent, and each
 // further command restarts socketTimeout. So a function replaces the client, which also reads a cluster's slots again.
 func nodeRedisReplaced(against, create string) Cure {
-	return Cure{Advice: Advice{
+	return Cure{longestCall: 8 * time.Second, Advice: Advice{
 		Client: nodeRedis, Against: against, Since: "4.6.0",
 		Code: "//" + locksOnly + create + `
 let client, ready;
@@ -51,7 +53,7 @@ const create = () => createCluster({
 
 // The client learns of a failover from one Sentinel, so it must notice when that one is gone.
 func nodeRedisOnSentinel(against string) Cure {
-	return Cure{Advice: Advice{
+	return Cure{longestCall: wholeOutage, Advice: Advice{
 		Client: nodeRedis, Against: against, Since: "6.2.1",
 		Code: "//" + locksOnly + `const limited = (usual) => ({
   ...usual, pingInterval: 1000,

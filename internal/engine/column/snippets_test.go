@@ -1,6 +1,7 @@
-package column
+package column_test
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -13,37 +14,38 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"lockchaos/internal/client/host"
+	"lockchaos/internal/engine/column"
 	"lockchaos/internal/testkit/redistest"
 	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
 )
 
-// This file runs each snippet as it is printed, on its oldest version and on newer ones, against stock servers.
+// This file runs each snippet as it is printed, on its oldest version and on newer ones, against stock servers. It shows
+// that the snippet cures its trouble. matrix_test.go gives the same programs all other faults.
 
-const password = "secret"
+const password, key = "secret", "lock"
 
 // Promise: each snippet survives a stall and a failover as it is printed, on the client's oldest and newest version, and
 // an INCR of the application counts once.
 func TestEachSnippetSurvivesAStallAndAFailover(t *testing.T) {
 	testtier.In(t, testtier.Languages)
-	for _, cure := range AllCures() {
-		if cure.Code == "" {
+	installer := newInstaller(resultsDir(t))
+	for _, s := range subjects(t) {
+		if s.isVariant {
 			continue
 		}
-		p, isTested := programs[cure.Client]
-		if !isTested {
-			t.Fatalf("no program runs the snippet for %s", cure.Client)
-		}
-		for _, version := range append([]string{cure.Since}, p.newer...) {
-			t.Run(p.template+" "+cure.Against+" "+version, func(t *testing.T) {
+		for _, cure := range s.cures {
+			t.Run(s.template+" "+cure.Against+" "+s.version, func(t *testing.T) {
 				t.Parallel()
-				b := p.build(t, cure, version)
-				if cure.Against == LostMinority {
+				b, err := installer.command(t.Context(), s.client)
+				must(t, err)
+				if cure.Against == column.LostMinority {
 					onIndependentServers(t, b)
 					return
 				}
 				newPair(t, cure.Against).test(t, b, cure.Caveats)
-				if cure.Against == LostShard { // a dead process refuses connections, and clients treat that differently
+				if cure.Against == column.LostShard { // a dead process refuses connections, and clients treat that differently
 					killed := newPair(t, cure.Against)
 					killed.isKilled = true
 					killed.test(t, b, cure.Caveats)
@@ -56,25 +58,31 @@ func TestEachSnippetSurvivesAStallAndAFailover(t *testing.T) {
 func startWithPassword(t *testing.T, config string) *redistest.Stock {
 	s := redistest.StartStock(t, "masterauth "+password+"\nrepl-diskless-sync-delay 0\n"+config)
 	must(t, s.ConfigSet(t.Context(), "requirepass", password).Err())
-	must(t, s.Close())
-	s.Client = redis.NewClient(&redis.Options{Addr: s.Addr, Password: password})
+	logIn(t, s)
 	return s
 }
 
-func onIndependentServers(t *testing.T, b built) {
+func logIn(t *testing.T, s *redistest.Stock) {
+	must(t, s.Close())
+	s.Client = redis.NewClient(&redis.Options{Addr: s.Addr, Password: password})
+}
+
+func onIndependentServers(t *testing.T, b command) {
 	var servers []*redistest.Stock
 	var addresses []string
 	for range 3 {
 		s := startWithPassword(t, "")
 		servers, addresses = append(servers, s), append(addresses, s.Addr)
 	}
-	if got := b.start(t, "wrong", addresses...).do("acquire", "job"); got != failed {
-		t.Errorf("with a wrong password, Lock has waited until its context ended: %s", got)
+	lock := host.Request{Op: host.OpAcquire, Lock: key, WaitMS: 60_000}
+	got := b.start(t, host.Init{Nodes: addresses, Password: "wrong", TTLMS: 20_000}).do(lock)
+	if got.OK || strings.Contains(got.Error.Text, context.DeadlineExceeded.Error()) {
+		t.Errorf("with a wrong password, Lock has not failed at once: %v", got.Error)
 	}
-	w := b.start(t, password, addresses...)
+	w := b.start(t, host.Init{Nodes: addresses, Password: password, TTLMS: 20_000})
 	servers[0].Stopped(t, func() {
-		if got := w.do("acquire", "job"); got != granted {
-			t.Errorf("beside a hung server: %s", got)
+		if got := w.do(lock); !got.OK {
+			t.Errorf("beside a hung server: %v", got.Error)
 		}
 	})
 }
@@ -85,13 +93,14 @@ type pair struct {
 	primary, replica *redistest.Stock
 	watchers         []*redistest.Stock // the Sentinels, or all nodes of the cluster
 	isKilled         bool               // the primary dies instead of hanging
-	addresses        []string
+	init             host.Init
 	hasMoved         atomic.Bool
 }
 
 func newPair(t *testing.T, against string) *pair {
-	p := &pair{against: against, isKilled: against == StaleMaster}
-	if against == LostShard {
+	p := &pair{against: against, isKilled: against == column.StaleMaster}
+	p.init = host.Init{Password: password, TTLMS: float64(time.Hour.Milliseconds()), Options: map[string]any{"application": true}}
+	if against == column.LostShard {
 		p.startCluster(t)
 	} else {
 		p.primary = startWithPassword(t, "")
@@ -99,19 +108,24 @@ func newPair(t *testing.T, against string) *pair {
 	}
 	stalltest.Until(t, "the replica follows", func() bool { return strings.Contains(p.primary.Info(t.Context()).Val(), "state=online") })
 	switch against {
-	case LostMaster, StaleMaster:
+	case column.LostMaster, column.StaleMaster:
 		p.startSentinels(t)
-	case Demoted, Silent:
-		p.addresses = []string{p.listen(t)}
+	case column.Demoted, column.Silent:
+		p.init.Nodes = []string{p.listen(t)}
 	}
 	return p
 }
 
 func (p *pair) startSentinels(t *testing.T) {
 	const config = "sentinel monitor m 127.0.0.1 %d 2\nsentinel auth-pass m %s\nsentinel down-after-milliseconds m 600000\nsentinel failover-timeout m 5000"
+	group := &host.SentinelInit{Master: "m", Addresses: map[string]string{}}
+	p.init.Nodes, p.init.Sentinel = []string{p.primary.Addr, p.replica.Addr}, group
 	for range 3 {
 		s := redistest.StartStock(t, fmt.Sprintf(config, p.primary.Port, password), "--sentinel")
-		p.watchers, p.addresses = append(p.watchers, s), append(p.addresses, s.Addr)
+		must(t, s.Do(t.Context(), "SENTINEL", "CONFIG", "SET", "sentinel-pass", password).Err())
+		must(t, s.Do(t.Context(), "ACL", "SETUSER", "default", ">"+password).Err())
+		logIn(t, s)
+		p.watchers, group.Sentinels = append(p.watchers, s), append(group.Sentinels, s.Addr)
 	}
 	for _, s := range p.watchers {
 		stalltest.Until(t, "a Sentinel knows the group", func() bool { return strings.Contains(s.Info(t.Context()).Val(), "slaves=1,sentinels=3") })
@@ -142,14 +156,14 @@ func (p *pair) listen(t *testing.T) string {
 	return l.Addr().String()
 }
 
-func (p *pair) test(t *testing.T, b built, caveats []string) {
-	w := b.start(t, password, p.addresses...)
+func (p *pair) test(t *testing.T, b command, caveats []string) {
+	w := b.start(t, p.init)
 	works(w, "first", p.primary)
 	p.stall(t, w, caveats)
 	works(w, "after-the-stall", p.primary)
 	stalltest.Until(t, "the application's INCR has run", func() bool { return p.primary.Value(t, "counter") != "" })
 	stalltest.Until(t, "the replica has all writes", func() bool {
-		return p.replica.Value(t, "counter") != "" && p.replica.Exists(t.Context(), "lock").Val() == 0
+		return p.replica.Value(t, "counter") != "" && p.replica.Exists(t.Context(), key).Val() == 0
 	})
 	p.failOver(t, func() { works(w, "after-the-failover", p.replica) })
 	if n := p.replica.Value(t, "counter"); n != "1" {
@@ -157,21 +171,18 @@ func (p *pair) test(t *testing.T, b built, caveats []string) {
 	}
 }
 
-// works follows the advice until the worker has had the lock. No other worker exists, so a refusal is by its own key.
+// works asks until the worker has had the lock. No other worker exists, so a refusal is by its own key.
 func works(w *worker, name string, on *redistest.Stock) {
-	t, attempt := w.t, 0
+	t := w.t
 	t.Helper()
-	stalltest.Until(t, name+": the worker gets the lock", func() bool {
-		attempt++
-		value := fmt.Sprint(name, attempt)
-		got := w.do("acquire", value)
-		if got == refused || got == granted && on.Exists(t.Context(), "lock").Val() == 0 {
-			t.Fatalf("%s: the acquire has returned %s, and the lock has %q", name, got, on.Get(t.Context(), "lock").Val())
+	stalltest.Until(t, name+": the worker gets and releases the lock", func() bool {
+		got := w.do(acquire(key))
+		if isRefusal(got) || got.OK && on.Exists(t.Context(), key).Val() == 0 {
+			t.Fatalf("%s: the acquire has returned %v, and the lock has %q", name, got.Error, on.Get(t.Context(), key).Val())
 		}
-		w.release(value)
-		return got == granted
+		return got.OK && w.release(got)
 	})
-	if on.Exists(t.Context(), "lock").Val() != 0 {
+	if on.Exists(t.Context(), key).Val() != 0 {
 		t.Fatalf("%s: the lock outlives its release", name)
 	}
 }
@@ -179,17 +190,19 @@ func works(w *worker, name string, on *redistest.Stock) {
 // stall stops the primary for longer than any timeout of a snippet, while an acquire and an INCR are under way.
 func (p *pair) stall(t *testing.T, w *worker, caveats []string) {
 	p.primary.Stopped(t, func() {
-		w.do("count", "once")
-		w.send("acquire", "stalled")
+		w.do(acquire("application"))
+		w.send(acquire(key))
 		time.Sleep(7 * time.Second)
-		if slices.Contains(caveats, afterTimeout) {
-			stalltest.Until(t, "the acquire times out", func() bool { return len(w.answers) > 0 })
+		if slices.Contains(caveats, column.AfterTimeout) {
+			stalltest.Until(t, "the acquire times out", func() bool { return len(w.replies) > 0 })
 		}
 	})
-	if w.answer() == refused && !slices.Contains(caveats, afterResend) {
+	switch got := w.reply(); {
+	case got.OK:
+		w.release(got)
+	case isRefusal(got) && !slices.Contains(caveats, column.AfterResend):
 		t.Fatal("the client has repeated the acquire, and the advice does not say that its own key can refuse it")
 	}
-	w.release("stalled")
 }
 
 func (p *pair) failOver(t *testing.T, during func()) {
@@ -210,7 +223,7 @@ func (p *pair) failOver(t *testing.T, during func()) {
 		return
 	}
 	p.shortenTimeout(t)
-	if p.against == LostShard {
+	if p.against == column.LostShard {
 		p.primary.Stopped(t, during)
 		return
 	}
@@ -220,7 +233,7 @@ func (p *pair) failOver(t *testing.T, during func()) {
 // shortenTimeout allows a failover. Until then, not even the stall starts one.
 func (p *pair) shortenTimeout(t *testing.T) {
 	command := []any{"SENTINEL", "SET", "m", "down-after-milliseconds", 3000}
-	if p.against == LostShard {
+	if p.against == column.LostShard {
 		command = []any{"CONFIG", "SET", "cluster-node-timeout", 3000}
 	}
 	for _, s := range p.watchers {
@@ -236,7 +249,7 @@ func (p *pair) shortenTimeout(t *testing.T) {
 func (p *pair) moveAddress(t *testing.T, during func()) {
 	must(t, p.replica.Do(t.Context(), "REPLICAOF", "NO", "ONE").Err())
 	p.hasMoved.Store(true)
-	if p.against == Silent {
+	if p.against == column.Silent {
 		p.primary.Stopped(t, during)
 		return
 	}

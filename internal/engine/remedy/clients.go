@@ -25,7 +25,8 @@ func OneTry() Remedy {
 			step("In your client, create each mutex with `redsync.WithTries(1)`. To retry, call `Lock` again.").setting("tries", 1),
 			step("In your client, remove `redsync.WithGenValueFunc` unless it returns a new value for each call."),
 		},
-		Price: "`Lock` fails at once if the lock is taken, so your code must wait and retry.",
+		Price: "`Lock` fails at once if the lock is taken, so your code must wait and retry. " +
+			"The smaller bug acquire-runs-twice remains: after a broken connection, go-redis sends the acquire twice, which can block the lock for one lease.",
 	}
 }
 

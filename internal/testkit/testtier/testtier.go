@@ -71,6 +71,7 @@ const (
 	Record    Tier = "record"
 	Runtimes  Tier = "runtimes"
 	Servers   Tier = "servers"
+	Snippets  Tier = "snippets"
 	Soak      Tier = "soak"
 	Spring    Tier = "spring"
 	Versus    Tier = "versus"

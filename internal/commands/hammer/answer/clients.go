@@ -44,7 +44,7 @@ func onUntried(l *tally.Lock, a *column.Advice) []document.Block {
 
 // withoutSetting words an advice that has no code.
 func withoutSetting(a column.Advice) string {
-	return fmt.Sprintf("%s has no setting that prevents this outage. %s.", a.Client, a.Otherwise)
+	return fmt.Sprintf("We have no safe snippet for %s against this outage. %s.", a.Client, a.Otherwise)
 }
 
 // linkToSettings explains the row of the year that has other settings of a client.
@@ -61,7 +61,11 @@ func (t table) clientSettings() (all []document.Block) {
 		needed, isMeasured := t.neededAdvice(l)
 		var first *column.Advice
 		for _, a := range needed {
-			if a == nil || a.Code == "" || isAmongRemedies(l, a) {
+			if a == nil || isAmongRemedies(l, a) {
+				continue
+			}
+			if a.Code == "" { // a saved estimate may count on a withdrawn setting
+				all = append(all, decided(withoutSetting(*a))...)
 				continue
 			}
 			if first == nil {

@@ -111,9 +111,9 @@ func remedy(m *tally.Remedy, k *catalogue.Fault, without *tally.Service, hasCaus
 func needs(k *catalogue.Fault) string {
 	switch k {
 	case catalogue.Demoted:
-		return "A client recovers only if it closes a connection that answers READONLY."
+		return "A client recovers only if it closes a connection that answers READONLY. Set that on a separate client for locks."
 	case catalogue.Silent:
-		return "A client recovers only if each command has a timeout, after which it closes the connection."
+		return "A client recovers only if each command has a timeout, after which it closes the connection. Set that on a separate client for locks."
 	case catalogue.Dropped:
 		return "A client recovers only if it connects again, and loads its scripts again."
 	}

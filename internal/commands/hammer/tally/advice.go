@@ -22,18 +22,22 @@ const (
 
 // renewAdvice replaces each saved advice by today's. Up to 0.11.0, a result did not name the trouble of an advice.
 func (r *Result) renewAdvice() {
-	renew := func(a *column.Advice, against string) {
+	renew := func(a *column.Advice, lock, against string) {
 		if a != nil {
-			*a = column.Current(a.Client, cmp.Or(a.Against, against))
+			*a = column.Current(column.WithVersion(a.Client, lock), cmp.Or(a.Against, against))
 		}
 	}
 	for _, row := range r.Rows {
 		row.Wait, row.AgainstSilence = cmp.Or(row.Wait, row.releasedWait()), ""
-		renew(row.Fix, row.trouble())
+		lock := row.SeenClient + " " + row.Lock
+		renew(row.Fix, lock, row.trouble())
 		maps.DeleteFunc(row.Remedies, func(_ string, m *Remedy) bool { return m != nil && m.Guessed })
 		for kind, m := range row.Remedies {
-			if m != nil {
-				renew(&m.Advice, kind)
+			if m == nil {
+				continue
+			}
+			if renew(&m.Advice, lock, kind); m.Code == "" { // Lock has the withdrawn setting, too
+				m.Lock = ""
 			}
 		}
 	}
@@ -48,9 +52,9 @@ func (r *Result) renewAdvice() {
 		if i := slices.IndexFunc(r.Rows, func(row *Row) bool { return row.Lock == col.Name }); i >= 0 {
 			against = r.Rows[i].trouble()
 		}
-		renew(col.Cure, against)
-		renew(col.SecondCure, against)
-		renew(col.Untried, against)
+		renew(col.Cure, col.Name, against)
+		renew(col.SecondCure, col.Name, against)
+		renew(col.Untried, col.Name, against)
 	}
 }
 

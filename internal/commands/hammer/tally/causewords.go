@@ -6,26 +6,28 @@ import (
 	"strings"
 
 	"lockchaos/checker/diagnosis"
+	"lockchaos/internal/engine/column"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
 
 // This file words the cause of an outage, and its general fix. Each sentence holds for any client.
+// A fix must be safe for a reader who follows nothing else. On a shared client, a timeout can run an INCR twice.
 
 // Explained is like Observed, with a full stop and the general fix.
 func Explained(d diagnosis.Diagnosis) string {
 	return strings.TrimSpace(Observed(d) + ". " + generalFix(d))
 }
 
-// Brief has the cause and its fix in so few words that they fit on one line after the name of a lock, or is "".
+// Brief has the cause and its fix in few words, for a built-in lock, or is "".
 func Brief(d diagnosis.Diagnosis) string {
 	switch {
 	case d.Cause == diagnosis.NoServer:
 		return "no server could grant the lock. No client setting helps."
-	case d.Cause == diagnosis.DeadConnection && d.Hung != "":
-		return "a call hung on a dead connection. Set a command timeout."
+	case d.Cause == diagnosis.DeadConnection && d.Hung != "" && d.Layout == diagnosis.Sentinel:
+		return "a call hung on a dead connection. Use a separate client for locks, with timeouts for both the master and the Sentinels."
 	case d.Cause == diagnosis.WaitedForAll:
-		return "calls waited on a dead server. Set per-server timeouts."
+		return "calls waited on a dead server. Use our redsync wrapper."
 	}
 	return ""
 }
@@ -149,15 +151,15 @@ func generalFix(d diagnosis.Diagnosis) string {
 		return "No client setting helps."
 	case diagnosis.DeadConnection:
 		if d.Hung == "" {
-			return "Close the connection when a command times out."
+			return onLockClient + "close the connection when a command times out." + onTimeouts(d)
 		}
-		return "Set a command timeout that also closes the connection."
+		return onLockClient + "set a command timeout that also closes the connection." + onTimeouts(d)
 	case diagnosis.StaleTopology:
-		return "Refresh the topology after each failed command or dial, and give each dial and each query a timeout."
+		return onLockClient + "refresh the topology after each failed command or dial, and give each dial and each query a timeout." + onTimeouts(d)
 	case diagnosis.DemotedPrimary:
-		return "Reconnect after READONLY."
+		return onLockClient + "reconnect after READONLY."
 	case diagnosis.WaitedForAll:
-		return "Give each server its own timeout, much shorter than the lease."
+		return "With redsync, use our wrapper in " + column.Manual + ". Otherwise, give each server a separate client for locks, with a timeout much shorter than the lease." + onTimeouts(d)
 	case diagnosis.ExpiredSession:
 		if d.Closed {
 			return "Create a new connection whenever the old one has ended."
@@ -169,6 +171,17 @@ func generalFix(d diagnosis.Diagnosis) string {
 		return "No client setting helps. Ask each Sentinel for the master, and correct the one that names a replica: see docs/hammer.md."
 	}
 	return ""
+}
+
+const onLockClient = "On a separate client for locks, "
+
+// onTimeouts has the conditions under which a timeout is enough, and does no harm. It begins with a space.
+func onTimeouts(d diagnosis.Diagnosis) string {
+	const afterError = " Use a new owner value for each attempt, and keep renewing after a timeout."
+	if d.Layout == diagnosis.Sentinel {
+		return " Set timeouts for both the master and the Sentinels." + afterError
+	}
+	return afterError
 }
 
 func againstBlocker(b *diagnosis.Blocker) string {
