@@ -136,7 +136,12 @@ func sectionOf(cure Cure) string {
 		"It needs ", "The snippet needs ",
 		afterTimeout, "After an acquire times out, [release the lock before you retry](#after-a-timeout).",
 		afterResend, "An acquire that seems to fail may have set the key, because the client sometimes sends it twice. So [release the lock after each failed acquire](#after-a-timeout).")
-	return fmt.Sprintf("```\n%s\n```\n\n%s\n", cure.Code, shared.Replace(cure.Price+" "+strings.Join(cure.Caveats, " ")))
+	warning, text := "", shared.Replace(cure.Price+" "+strings.Join(cure.Caveats, " "))
+	if cure.harm != "" { // a reader may copy the snippet, and read no further
+		warning = fmt.Sprintf("**Upgrade to %s %s or later first.** %s\n\n", cure.Client, cure.Since, cure.harm)
+		text = strings.Replace(text, " "+cure.harm, "", 1)
+	}
+	return fmt.Sprintf("%s```\n%s\n```\n\n%s\n", warning, cure.Code, text)
 }
 
 var troubles = map[string]string{
