@@ -66,7 +66,7 @@ func TestStagingRefuses(t *testing.T) {
 
 func TestALockWithoutAnyOfTheFailoversIsRefused(t *testing.T) {
 	t.Parallel()
-	command(t, "hammer", "--results", t.TempDir(), "--locks", "managed,single", "--faults", "demoted").expect(t, results.ExitUsage, "The lock single has none")
+	command(t, "hammer", "--results", t.TempDir(), "--locks", "managed,single", "--faults", "demoted").expect(t, results.ExitUsage, "demoted does not apply to the lock single: it needs a managed Redis")
 }
 
 func portOf(_, port string) string { return port }

@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/answer"
+	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/testtier"
@@ -30,6 +31,7 @@ func TestACombinationIsNoSaferThanItsParts(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	for _, x := range []struct{ lock, faults, cell, says string }{
 		{"redlock", "clock-jump+restart", "two holders", "on just three of the five servers"},
+		{"redlock", "crash+clock-jump+late-write", "two holders", "mutual exclusion was violated"},
 		{"redlock", "restart+reset", "two holders", "on just three of the five servers"},
 		{"sentinel", "server-pause+worker-clock", "two holders", "mutual exclusion was violated"},
 		{"single", "pause+crash", "down", "Not safe: by itself, a pause gives the lock to a second worker"},
@@ -42,7 +44,7 @@ func TestACombinationIsNoSaferThanItsParts(t *testing.T) {
 		t.Run(x.lock+"/"+x.faults, func(t *testing.T) {
 			t.Parallel()
 			o := unguarded(x.faults, x.lock)
-			o.Workers = 3
+			o.Workers, o.TTL = 3, 3*time.Second
 			c, _ := simulated(t, o, nil)
 			expect(t, c, results.ExitExpected, x.says)
 			if got := cellOf(t, c, x.faults); got != x.cell {
@@ -50,6 +52,15 @@ func TestACombinationIsNoSaferThanItsParts(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAViolationShowsEvenIfOneFaultOfItsTrialHadNoEffect(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	c, _ := simulated(t, unguarded("holder-crash+delay", "single"), nil)
+	expect(t, c, results.ExitExpected, "mutual exclusion held")
+	c.result.Rows[0].Incidents["holder-crash+delay"] = tally.Harm{N: 1}
+	expect(t, c, results.ExitExpected, "masked", "Not safe: a trial had two holders")
 }
 
 // drawCombination returns a call with two or three faults that hammer accepts.
@@ -83,7 +94,7 @@ func TestDrawnCombinationsAreTestedAndHideNoHarm(t *testing.T) {
 			if cell == "two holders" || cell == "lock lost" {
 				return
 			}
-			readsSafe := cell == "ok" || strings.Contains(text, "mutual exclusion held") || !strings.Contains(text, "Not safe: by itself")
+			readsSafe := cell == "ok" || strings.Contains(text, "mutual exclusion held") || !strings.Contains(text, "Not safe: ")
 			if readsSafe && hasHarmfulPart(t, o) {
 				t.Errorf("the combination reads safer than its parts:\n%s", said(t, c))
 			}

@@ -86,7 +86,7 @@ func (m *scripted) dropKindsWithoutTarget() error {
 	for _, l := range m.locks {
 		hasRun := m.hasSharedRounds() || slices.ContainsFunc(m.kinds, func(k *catalogue.Fault) bool { return k.AppliesTo(l.target()) })
 		if !hasRun {
-			return input.BadValue("faults", "%s: it needs %s. The lock %s has none", m.kinds[0].Name, m.kinds[0].Lacks(l.target()), l.Text)
+			return input.BadValue("faults", "%s does not apply to the lock %s: it needs %s", m.kinds[0].Name, l.Text, m.kinds[0].Lacks(l.target()))
 		}
 	}
 	return nil

@@ -40,13 +40,15 @@ func (t table) faultCell(l *tally.Lock, k *catalogue.Fault) cell {
 // withReservations keeps a combination from reading safer than its parts.
 func withReservations(c cell, x tally.Reservations) cell {
 	isGood := c.outcome == trial.Back || c.outcome == trial.Held
+	if isGood && (x.HadPartialViolation || x.Masked != nil) {
+		c.Text, c.Tone = "masked", unclear
+	}
 	switch {
 	case c.outcome == trial.Untested:
+	case x.HadPartialViolation:
+		c.Notes = append(c.Notes, "Not safe: a trial had two holders. It does not count here, because one of its faults had no effect.")
 	case x.Masked != nil:
 		c.Notes = append(c.Notes, "Not safe: by itself, "+oneOf(x.Masked)+" gives the lock to a second worker. Combined with the other faults, it did not.")
-		if isGood {
-			c.Text, c.Tone = "masked", unclear
-		}
 	case x.Unchecked != nil:
 		c.Notes = append(c.Notes, "One fault may have prevented the harm of another, because no trial had "+oneOf(x.Unchecked)+" alone.")
 	case x.Uncombined != nil:

@@ -21,11 +21,14 @@ func (r *Result) Survived(l *Lock, k *catalogue.Fault) bool {
 	return k.Combines != nil && l.Applies(k) && !slices.Contains(r.Kinds(), k.Of) && !slices.ContainsFunc(r.Moments(l, k), hasBroken)
 }
 
-// Reservations are the reasons why a combination that a lock has survived does not show that the lock is safe. Each has
-// entries of the catalogue.
+// Reservations are the reasons why a combination that a lock has survived does not show that the lock is safe. Each list
+// has entries of the catalogue.
 type Reservations struct {
 	// Masked has those that gave the lock to a second worker when they were injected alone.
 	Masked []*catalogue.Fault
+	// HadPartialViolation is set if a trial of the combination had two holders, but does not count, because one of its faults
+	// had no effect.
+	HadPartialViolation bool
 	// Uncombined has the variants that no trial has had together with the other faults.
 	Uncombined []*catalogue.Fault
 	// Unchecked has the parts that no trial has had alone.
@@ -33,13 +36,16 @@ type Reservations struct {
 }
 
 // Any reports whether there is a reservation.
-func (x Reservations) Any() bool { return len(x.Masked)+len(x.Uncombined)+len(x.Unchecked) > 0 }
+func (x Reservations) Any() bool {
+	return x.HadPartialViolation || len(x.Masked)+len(x.Uncombined)+len(x.Unchecked) > 0
+}
 
 // Reservations returns none unless the lock has survived a combination.
 func (r *Result) Reservations(l *Lock, k *catalogue.Fault) (x Reservations) {
 	if !r.Survived(l, k) {
 		return x
 	}
+	x.HadPartialViolation = slices.ContainsFunc(r.Moments(l, k), func(m *catalogue.Fault) bool { return l.Incidents(m.Name) > 0 })
 	kinds := r.Kinds()
 	isPlanned := func(f *catalogue.Fault) bool { return slices.Contains(kinds, f) && l.Applies(f) }
 	for _, part := range k.Controls() {
