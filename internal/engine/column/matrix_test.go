@@ -1,8 +1,8 @@
 package column_test
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -62,16 +62,31 @@ func bySnippet(all []*subject) (groups [][]*subject) {
 	return groups
 }
 
+// mostControls is the number of runs in which the stock client may show a harm that takes luck. One shows that the
+// snippet has not added it.
+const mostControls = 3
+
 // compare has a subtest for each fault, and skips an untested one. It returns the longest call of the snippet.
 // The stock client gets each fault under which anything went wrong, because only there can it change the result.
 func compare(t *testing.T, l *lab, p *part, s *subject) (longest time.Duration, isWhole bool) {
-	ours, err := l.observe(p, s.client, s.layout, nil)
+	ours, err := l.observe(p, s.client, s.layout, nil, 0)
 	must(t, err)
-	advice, stock := s.cures[0].Advice, &observed{}
-	harmful := slices.DeleteFunc(ours.labels(), func(label string) bool { return addedHarms(advice, ours.cells[label], &cell{}, nil) == nil })
-	if len(harmful) > 0 {
-		stock, err = l.observe(p, s.stock(), s.layout, harmful)
+	advice, stock := s.cures[0].Advice, &observed{cells: map[string]*cell{}, suspected: map[string]bool{}}
+	for run := range mostControls {
+		harmful := slices.DeleteFunc(ours.labels(), func(label string) bool {
+			return addedHarms(advice, ours.cells[label], stock.cell(label), stock.suspected) == nil
+		})
+		if len(harmful) == 0 {
+			break
+		}
+		control, err := l.observe(p, s.stock(), s.layout, harmful, run)
 		must(t, err)
+		maps.Copy(stock.suspected, control.suspected)
+		for _, label := range harmful {
+			if c := control.cell(label); c.isTested || !stock.cell(label).isTested {
+				stock.cells[label] = c
+			}
+		}
 	}
 	isWhole = true
 	for _, label := range ours.labels() {
@@ -81,7 +96,7 @@ func compare(t *testing.T, l *lab, p *part, s *subject) (longest time.Duration, 
 			if !c.isTested {
 				testtier.BeyondMachine(t, "untested: "+c.whyUntested)
 			}
-			control := cmp.Or(stock.cells[label], &cell{whyUntested: notReached})
+			control := stock.cell(label)
 			harms := addedHarms(advice, c, control, stock.suspected)
 			if harms != nil && !control.isTested {
 				testtier.BeyondMachine(t, fmt.Sprintf("untested with the stock client (%s), so this may be no added harm: %s", control.whyUntested, harms))

@@ -23,6 +23,8 @@ import (
 type cell struct {
 	isTested, isDisturbed bool
 	whyUntested           string
+	// stretched has the outcome of each trial that gave a second holder the time to appear.
+	stretched []trial.Outcome
 	// violation has two holders on one server. onNewMaster has two whose grants came from different masters.
 	violation, onNewMaster string
 	stuck                  string
@@ -84,6 +86,11 @@ func observeRuns(dir string, c client) (*observed, error) {
 		}
 		o.add(dir, run.Verdict, r)
 	}
+	for _, c := range o.cells { // a trial of the usual length shows only the outage
+		if c.stretched != nil && c.violation == "" && !slices.ContainsFunc(c.stretched, func(x trial.Outcome) bool { return x != trial.Untested }) {
+			c.isTested = false
+		}
+	}
 	return o, nil
 }
 
@@ -93,7 +100,11 @@ func (o *observed) add(dir string, v *checker.Verdict, r *facts.Run) {
 	}
 	gap := cmp.Or(v.Progress.Gap, &trial.Gap{})
 	for _, x := range v.Trials {
-		switch c := o.cell(x.Label); {
+		c := o.cell(x.Label)
+		if x.Scripted != nil && x.Hold == trial.Stretched {
+			c.stretched = append(c.stretched, x.Outcome)
+		}
+		switch {
 		case x.Scripted == nil:
 		case v.Disturbed != "" && !isSpared(r, x.From, endOf(x, v)), x.Hindered, gap.Why == trial.BusyMachine, gap.Why == trial.Shortage:
 			c.isDisturbed, c.whyUntested = true, cmp.Or(v.Disturbed, "the machine was busy")

@@ -65,9 +65,9 @@ func newLab(t *testing.T) *lab {
 	return l
 }
 
-// observe returns what a part has shown about a client. only is as in part. A fault that a busy machine has disturbed gets
-// a second run, whatever its result was.
-func (l *lab) observe(p *part, c client, layout scenario.Layout, only []string) (*observed, error) {
+// observe returns what a part has shown about a client. only is as in part, and run counts the earlier calls with these
+// arguments. A fault that a busy machine has disturbed is played again, whatever its result was.
+func (l *lab) observe(p *part, c client, layout scenario.Layout, only []string, run int) (*observed, error) {
 	digest, err := c.digest()
 	if err != nil {
 		return nil, err
@@ -75,6 +75,9 @@ func (l *lab) observe(p *part, c client, layout scenario.Layout, only []string) 
 	dir := filepath.Join(l.batch.Dir, p.name, strings.Join([]string{c.name(), c.version, string(layout), c.Name, digest}, "-"))
 	if only != nil {
 		dir += "-" + digestOf(only)
+	}
+	if run > 0 {
+		dir += fmt.Sprint("-", run)
 	}
 	once, _ := l.once.LoadOrStore(dir, sync.OnceValues(func() (*observed, error) {
 		if err := l.play(p, c, layout, filepath.Join(dir, "first"), only); err != nil {
