@@ -45,10 +45,10 @@ type observed struct {
 
 func (o *observed) labels() []string { return slices.Sorted(maps.Keys(o.cells)) }
 
-// disturbed returns the faults that only a busy machine has left untested.
+// disturbed returns the faults that only a busy machine or the early end of a run has left untested.
 func (o *observed) disturbed() (all []string) {
 	for _, label := range o.labels() {
-		if c := o.cells[label]; c.isDisturbed && !c.isTested {
+		if c := o.cells[label]; !c.isTested && (c.isDisturbed || c.whyUntested == notReached) {
 			all = append(all, label)
 		}
 	}
