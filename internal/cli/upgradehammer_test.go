@@ -176,7 +176,7 @@ func TestReleasedCombinationsAndComparisonsOpen(t *testing.T) {
 			r.printsEachFormat(folder)
 		}
 		r.chaos(0, "happened again", "replay", "failures/combination.zip")
-		r.chaos(0, "no trial had a clock jump or a restart without data alone", "report", "hammer-combined/latest", "--format", "markdown")
+		r.chaos(0, "no trial had a restart without data or a clock jump alone", "report", "hammer-combined/latest", "--format", "markdown")
 	})
 }
 
