@@ -224,7 +224,7 @@ func from(start faults.Trigger, parts []spec) []spec {
 func (s *script) keepFromWriting(k *catalogue.Fault, parts []spec) {
 	from(s.meetsHold(), parts)
 	isTight := s.IsTight && k.AfterCheck && (k.Stops || !s.on.EndsWithConnection) // another worker would read before the write is under way
-	if k == catalogue.LateWrite && k != s.Order[len(s.Order)-1] { // so would one that a later entry gives the lock
+	if k == catalogue.LateWrite && k != s.Order[len(s.Order)-1] {                 // so would one that a later entry gives the lock
 		isTight = false
 	}
 	for i := range parts {
