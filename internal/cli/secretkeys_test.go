@@ -53,7 +53,11 @@ func TestSecretsInKeysAndOwnerValues(t *testing.T) {
 			out, _ := u.shell(replay)
 			contains(t, "the replay without the variable of the key", out, "the value of PREFIX")
 			out, _ = u.shell("export SERVICE=a PREFIX=b; " + replay)
-			contains(t, "the replay", out, map[results.Kind]string{results.KindExplore: "the same as in the saved run", results.KindHammer: "happened again"}[kind])
+			// A hammer replays in real time, so chance decides whether the late release meets another holder again.
+			contains(t, "the replay", out, map[results.Kind]string{results.KindExplore: "the same as in the saved run", results.KindHammer: "the saved failure ("}[kind])
+			if strings.Contains(out, "the value of PREFIX") {
+				t.Errorf("the replay still lacks the key:\n%s", out)
+			}
 		})
 	}
 }
