@@ -29,6 +29,16 @@ func rangeOf(dirs []string) string {
 	}
 }
 
+// withoutLastGreen spares the results with which the trend compares a regression. Finding them compares all results, so
+// it is skipped if no folder is to be deleted.
+func withoutLastGreen(root string, dirs []string) ([]string, error) {
+	if len(dirs) == 0 {
+		return nil, nil
+	}
+	baselines, err := serve.LastGreen(root)
+	return slices.DeleteFunc(dirs, func(dir string) bool { return slices.Contains(baselines, dir) }), err
+}
+
 const cleanHelp = `clean deletes old results from the results directory. It keeps the newest results of each test, such as each suite or each search, and skips the tests that are still running. If the newest result of a test is not green in the trend, clean also keeps the last green one. It does not ask for confirmation.`
 
 func cleanCommand() *cobra.Command {
@@ -48,19 +58,16 @@ func cleanCommand() *cobra.Command {
 			if absent := errors.Is(err, fs.ErrNotExist); err != nil && (!absent || cmd.Flags().Changed("results")) {
 				return exit.Usage(err)
 			}
-			baselines, err := serve.LastGreen(root)
-			if err != nil {
+			finished := len(old) + kept
+			if old, err = withoutLastGreen(root, old); err != nil {
 				return exit.Harness(err)
 			}
-			kept += len(old)
-			old = slices.DeleteFunc(old, func(dir string) bool { return slices.Contains(baselines, dir) })
-			kept -= len(old)
 			for _, dir := range old {
 				if err := os.RemoveAll(dir); err != nil {
 					return exit.Harness(err)
 				}
 			}
-			line := fmt.Sprintf("clean-up of %s: %d removed%s, %d kept", root, len(old), rangeOf(old), kept)
+			line := fmt.Sprintf("clean-up of %s: %d removed%s, %d kept", root, len(old), rangeOf(old), finished-len(old))
 			if running > 0 {
 				line += fmt.Sprintf(", %d still running", running)
 			}
