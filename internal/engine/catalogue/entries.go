@@ -108,7 +108,7 @@ var (
 		},
 	}
 	// PowerLoss begins with a sync, and cuts the power at its end. That cannot keep a server down, wait long for the
-	// next acquire, or follow each other fault. An empty restart, which loses the same lock, then stands for it.
+	// next acquire, or leave room for a fault that must come first. An empty restart, which loses the same lock, then stands for it.
 	PowerLoss = &Fault{
 		Name: "power-loss", stored: "loses-power", Title: "a server loses power", Noun: "power loss", Did: "lost power",
 		About:  "A server that stores the lock loses the writes that it has not synced to disk, and restarts.",

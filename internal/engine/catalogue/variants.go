@@ -56,7 +56,7 @@ func (f *Fault) mayHitSecond(on Setup) bool {
 	return on.Second != "" && f.hasTarget() && !f.Leads && f != LaggingCrash && !(f.Queries && on.HasReplicas)
 }
 
-// beginsWithPartition ignores the entries that cannot follow a partition.
+// beginsWithPartition reports whether a partition comes first. A reset or a delay may precede it, because neither can follow it.
 func beginsWithPartition(order []*Fault) bool {
 	i := slices.IndexFunc(order, func(f *Fault) bool { return f != Reset && f != Delay })
 	return i >= 0 && order[i] == Partition

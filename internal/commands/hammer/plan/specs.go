@@ -224,7 +224,8 @@ func from(start faults.Trigger, parts []spec) []spec {
 func (s *script) keepFromWriting(k *catalogue.Fault, parts []spec) {
 	from(s.meetsHold(), parts)
 	isTight := s.IsTight && k.AfterCheck && (k.Stops || !s.on.EndsWithConnection) // another worker would read before the write is under way
-	if k == catalogue.LateWrite && k != s.Order[len(s.Order)-1] {                 // so would one that a later entry gives the lock
+	// A later entry may give the lock to another worker, whose read would end the delay before the holder has sent its write.
+	if k == catalogue.LateWrite && k != s.Order[len(s.Order)-1] {
 		isTight = false
 	}
 	for i := range parts {
