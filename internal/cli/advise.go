@@ -21,6 +21,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local"
 	"lockchaos/internal/commands/advise"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -86,8 +87,8 @@ func (f adviseFlags) check() error {
 	switch {
 	case !slices.Contains([]string{scenario.Simulation, scenario.Local}, f.on):
 		return fmt.Errorf("--on %q: expected sim or local", f.on)
-	case f.trials < 1 || f.trials > scenario.MaxTrials:
-		return fmt.Errorf("--trials %d: expected 1 to %d", f.trials, scenario.MaxTrials)
+	case f.trials < 1 || f.trials > experiment.MaxTrials:
+		return fmt.Errorf("--trials %d: expected 1 to %d", f.trials, experiment.MaxTrials)
 	case !slices.Contains([]string{"terminal", "markdown"}, f.format):
 		return fmt.Errorf("--format %q: expected terminal or markdown", f.format)
 	case f.file != "" && f.format != "markdown":

@@ -19,6 +19,7 @@ import (
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/cluster/local"
 	"lockchaos/internal/commands/app"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/page"
 	"lockchaos/internal/text/nearest"
@@ -80,7 +81,7 @@ func appCommand() *cobra.Command {
 	flags.StringArrayVar(&s.Env, "env", nil, "pass the address of a server to COMMAND in another variable, such as CACHE=redis or 'DB=postgresql://{postgres}/{pgdatabase}'; {pguser} and {pgpassword} give the login")
 	flags.StringSliceVar(&o.only, "only", nil, "without --twice: run only these experiments: "+strings.Join(faultNames(), ", "))
 	flags.IntVar(&s.Quiet, "quiet", 3, "without --twice: how many baseline runs to make, without a fault")
-	timeVar(flags, &s.Stop, "timeout", 0, "the time limit for one run of COMMAND (default: 30s or more, depending on how long it takes without a fault)")
+	experiment.TimeVar(flags, &s.Stop, "timeout", 0, "the time limit for one run of COMMAND (default: 30s or more, depending on how long it takes without a fault)")
 	flags.StringVar(&o.root, "results", "results/app", "the directory in which to save the reports")
 	flags.BoolVarP(&o.verbose, "verbose", "v", false, "show the output of COMMAND")
 	return cmd

@@ -55,7 +55,7 @@ func scenariosOfCall(args []string) (what *selection, world string) {
 	if err != nil {
 		return &selection{}, ""
 	}
-	return what, f.on
+	return what, f.World.Value
 }
 
 // hostsOfCall returns the commands of the hosts in a call of explore, versus or hammer.
@@ -63,26 +63,17 @@ func hostsOfCall(kind results.Kind, args []string) (commands [][]string) {
 	if kind == results.KindExplore {
 		var f exploreFlags
 		_ = parseFlags(f.command(), args)
-		l, _ := scenario.ParseLock(f.Lock)
+		l, _ := scenario.ParseLock(f.experiment.Lock.Value)
 		return [][]string{l.Command}
 	}
 	collect := func(command []string) error {
 		commands = append(commands, command)
 		return nil
 	}
-	if kind == results.KindHammer {
-		f := newHammerFlags()
-		cmd := f.command()
-		f.flags = cmd.Flags()
-		if parseFlags(cmd, args) == nil {
-			_, _ = f.plan(collect)
-		}
-		return commands
+	if f := new(hammerFlags); kind == results.KindHammer && parseFlags(f.command(), args) == nil {
+		_, _ = f.plan(collect)
 	}
-	f := newVersusFlags()
-	cmd := f.command()
-	f.flags = cmd.Flags()
-	if parseFlags(cmd, args) == nil {
+	if f := new(versusFlags); kind != results.KindHammer && parseFlags(f.command(), args) == nil {
 		_, _ = f.plan(collect)
 	}
 	return commands

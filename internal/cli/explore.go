@@ -8,9 +8,7 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -20,6 +18,7 @@ import (
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/explore"
 	"lockchaos/internal/commands/inventory"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/report"
@@ -28,16 +27,14 @@ import (
 	"lockchaos/internal/text/nearest"
 )
 
-// spareTime is how long a search without limits goes deeper than its verdict needs.
-const spareTime = 30 * time.Second
-
 type exploreFlags struct {
-	explore.Options
-	shard, results, format, nodes string
-	options                       []string
-	into                          string
-	verbose                       bool
-	heading                       *results.Result
+	explore.Options // of experiment, once it is read
+	experiment      experiment.Experiment
+
+	shard, results, format string
+	into                   string
+	verbose                bool
+	heading                *results.Result
 }
 
 func exploreCommand() *cobra.Command { return new(exploreFlags).command() }
@@ -77,20 +74,8 @@ func (f *exploreFlags) command() *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&f.Lock, "lock", "", "the lock to test: a built-in lock, a library as NAME@VERSION, or the command of your own lock, such as \"python3 my_lock.py\"")
-	flags.StringVar(&f.World, "on", "", "where to run: local (real servers on this machine) or sim (a simulation) (default: sim for a built-in lock, otherwise local)")
-	flags.StringVar(&f.nodes, "nodes", "", "the servers of the lock: 1 to 5 independent Redis nodes, or postgres (default: what the lock normally uses, otherwise 1)")
-	flags.BoolVar(&f.Replica, "replica", false, "add a replica to a single node, and also let it lag or take over as the master")
-	flags.IntVar(&f.Hosts, "hosts", 2, "how many workers compete for the lock; some test cases add more")
-	flags.StringVar(&f.Clock, "clock", "", "virtual (skips waiting times, and can test wrong clocks) or real (default: virtual, if the machine supports it)")
-	timeVar(flags, &f.TTL, "ttl", 0, "the length of a lease (default: the library's own default if --lock names a library, or 10s if that library has none; 1s for any other lock)")
-	flags.StringArrayVar(&f.options, "option", nil, "an option of the lock, such as tries=1 or kind=fair; may be repeated")
-	timeVar(flags, &f.For, "for", 0, "the time limit of the search (default: until all test cases with one fault have run; if that is quick, test cases with more faults fill the first "+spareTime.String()+")")
-	flags.IntVar(&f.Depth, "depth", 0, "the maximum number of faults in one test case (default: 1, then more while time is left)")
-	flags.BoolVar(&f.KeepGoing, "keep-going", false, "go on to test cases with more faults, even after a bug was found")
-	flags.StringSliceVar(&f.Only, "only", nil, "run only these test programs and faults, such as contention,lost-reply; the name \"callers\" selects the generated test programs")
-	flags.StringVar(&f.Accept, "accept", "", "a file with the names of bugs to tolerate, such as acquire-runs-twice, one on each line")
-	flags.IntVar(&f.Jobs, "jobs", 0, "how many test cases run at once (default: depends on the number of processors)")
+	f.experiment = experiment.For(experiment.Explore)
+	f.experiment.AddFlags(flags)
 	flags.StringVar(&f.shard, "shard", "", "run only one part of the search, such as 0/4 for the first of four parts; chaos merge joins the results")
 	flags.StringVar(&f.format, "format", "terminal", "the format of the report: "+strings.Join(show.Formats()[1:], ", ")+"; all other output then goes to standard error")
 	flags.StringVar(&f.results, "results", results.DefaultRoot, resultsHelp)
@@ -101,24 +86,14 @@ func (f *exploreFlags) command() *cobra.Command {
 
 // read checks the flags, and completes the plan of the search.
 func (f *exploreFlags) read(cmd *cobra.Command) (err error) {
-	given := cmd.Flags().Changed
-	if err := f.check(cmd); err != nil {
+	if err := cmp.Or(f.experiment.Read(cmd.Flags()), f.check()); err != nil {
 		return err
 	}
-	switch unlimited := !given("depth") && !given("for"); {
-	case unlimited && given("only"):
-		f.Depth = 1
-	case unlimited:
-		f.Spare = spareTime
-	}
-	if f.Nodes, err = strconv.Atoi(f.nodes); err != nil {
-		f.Server = f.nodes
-	}
-	if f.Settings, err = call.ReadOptions(f.options); err != nil {
+	if f.Options, err = explore.OptionsOf(f.experiment); err != nil {
 		return err
 	}
 	run := runFlags{shard: f.shard}
-	if err := cmp.Or(run.readShard(given), call.CheckRoot(f.results)); err != nil {
+	if err := cmp.Or(run.readShard(cmd.Flags().Changed), call.CheckRoot(f.results)); err != nil {
 		return err
 	}
 	f.Shard = run.part
@@ -129,18 +104,12 @@ func (f *exploreFlags) read(cmd *cobra.Command) (err error) {
 	return nil
 }
 
-func (f *exploreFlags) check(cmd *cobra.Command) error {
-	given := cmd.Flags().Changed
-	for _, name := range []string{"hosts", "ttl", "for", "depth", "jobs", "nodes"} {
-		if value := cmd.Flag(name).Value.String(); given(name) && strings.ContainsAny(value[:1], "-0") {
-			return fmt.Errorf("--%s %s: expected more than 0", name, value)
-		}
-	}
-	switch {
-	case f.Lock == "":
+func (f *exploreFlags) check() error {
+	switch e := f.experiment; {
+	case e.Lock.Value == "":
 		return errors.New("explore needs a lock, such as --lock \"python3 my_lock.py\" or --lock redlock")
-	case f.Jobs > maxJobs:
-		return fmt.Errorf("--jobs %d: expected 1 to %d", f.Jobs, maxJobs)
+	case e.Jobs.Value > maxJobs:
+		return fmt.Errorf("--jobs %d: expected 1 to %d", e.Jobs.Value, maxJobs)
 	case !slices.Contains(show.Formats(), f.format):
 		return fmt.Errorf("--format %q%s", f.format, nearest.Instead(f.format, show.Formats()))
 	}

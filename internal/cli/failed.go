@@ -98,9 +98,7 @@ func (f *runFlags) repeatFailed(last *results.Result) (*selection, error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("--failed: %w", err)
 	}
-	if !f.worldGiven {
-		f.on = was.World
-	}
+	f.World.Value = f.World.Or(was.World)
 	what := &selection{trials: map[string]int{}}
 	guards := map[string][]string{}
 	catalogue := scenario.NewCatalogue(scenarios.Files)
@@ -110,7 +108,7 @@ func (f *runFlags) repeatFailed(last *results.Result) (*selection, error) {
 		}
 		var m results.Manifest
 		if err := results.Load(filepath.Join(dir, a.Path()), results.ManifestFile, &m); err == nil {
-			f.seed = m.Seed - int64(a.Trial-1)
+			f.Seed.Value = m.Seed - int64(a.Trial-1)
 		} else if !errors.Is(err, os.ErrNotExist) {
 			return nil, fmt.Errorf("--failed: %w", err)
 		}

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"strings"
 
-	"lockchaos/internal/cli/call"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
@@ -26,11 +26,9 @@ func libraryRows() (rows [][]string) {
 	return rows
 }
 
-const optionHelp = "an option for the library in --lock, such as kind=fair; may be repeated"
-
 // chooseLock reads --lock, --option and --nodes. Without --lock, it returns the zero value.
 func chooseLock(lock string, texts []string, nodes string) (c scenario.Choice, err error) {
-	options, err := call.ReadOptions(texts)
+	options, err := experiment.ReadOptions(texts)
 	if strings.Contains(nodes, ",") {
 		return c, input.BadValue("nodes", "%s: expected one value. To compare several, use hammer or versus", nodes)
 	}
@@ -56,32 +54,32 @@ func chooseLock(lock string, texts []string, nodes string) (c scenario.Choice, e
 
 // readLock makes --option and --nodes a part of --lock, so that manifests and repeat commands have them.
 func (f *runFlags) readLock() error {
-	if f.options == nil && f.nodes == "" {
+	if f.Options.Value == nil && f.Nodes.Value == "" {
 		return nil
 	}
-	c, err := chooseLock(f.lock, f.options, f.nodes)
-	f.lock = c.Text
+	c, err := chooseLock(f.Lock.Value, f.Options.Value, f.Nodes.Value)
+	f.Lock.Value = c.Text
 	return err
 }
 
 // columnsOf returns the locks of hammer or versus. listed are those of --locks, which may be the default ones. --nodes is
 // for --lock, or else for the locks that the user has listed.
 func (f *runFlags) columnsOf(listed []string) (all []string, err error) {
-	isTyped := f.flags.Changed("locks")
-	isAlone := strings.Contains(f.nodes, ",")
+	isTyped := f.Locks.Given
+	isAlone := strings.Contains(f.Nodes.Value, ",")
 	if isAlone && !isTyped {
 		listed = nil
 	}
 	switch {
-	case f.nodes == "" && f.lock == "":
+	case f.Nodes.Value == "" && f.Lock.Value == "":
 		return listed, nil
-	case f.nodes == "":
-		return append(listed, f.lock), nil
-	case f.lock != "":
-		all, err = column.OnNodes([]string{f.lock}, f.nodes)
+	case f.Nodes.Value == "":
+		return append(listed, f.Lock.Value), nil
+	case f.Lock.Value != "":
+		all, err = column.OnNodes([]string{f.Lock.Value}, f.Nodes.Value)
 		return append(listed, all...), input.BadFlag("nodes", err)
 	case isTyped:
-		all, err = column.OnNodes(listed, f.nodes)
+		all, err = column.OnNodes(listed, f.Nodes.Value)
 		return all, input.BadFlag("nodes", err)
 	}
 	return nil, errors.New("--nodes needs --lock with a library or the command of your adapter")

@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/night"
 	"lockchaos/internal/cli/show"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 )
 
@@ -19,15 +20,15 @@ const scenariosPart = "scenarios"
 
 // given returns those of the flags that the user has set, as arguments.
 func (f runFlags) given(names ...string) []string {
-	return call.Given(f.flags, func(name string) bool { return slices.Contains(names, name) })
+	return experiment.Arguments(f.flags, func(name string) bool { return slices.Contains(names, name) })
 }
 
 // planNight plans the parts of the suite in a file.
 func (f runFlags) planNight(file string, what *selection) (*night.Night, error) {
-	if f.lock != "" || f.seeds != "" {
+	if f.Lock.Value != "" || f.seeds != "" {
 		return nil, fmt.Errorf("%s has explore, versus or hammer tests, so it cannot run with --lock or --seeds", file)
 	}
-	parts, err := night.Plan(what.parted, f.on, f.given(call.RemoteFlags...))
+	parts, err := night.Plan(what.parted, f.World.Value, f.given(call.RemoteFlags...))
 	if err != nil {
 		return nil, err
 	}
@@ -40,10 +41,10 @@ func (f runFlags) planNight(file string, what *selection) (*night.Night, error) 
 	}
 	if len(what.scenarios) > 0 {
 		args := slices.Concat([]string{"run", file}, f.given("on", "trials", "jobs", "guard", "seed", "verbose"), f.given(call.RemoteFlags...))
-		scenarios := &results.Result{Kind: results.KindRun, Name: scenariosPart, Subject: what.suite, World: f.on, Call: args}
+		scenarios := &results.Result{Kind: results.KindRun, Name: scenariosPart, Subject: what.suite, World: f.World.Value, Call: args}
 		parts = slices.Insert(parts, 0, night.Part{Result: scenarios})
 	}
-	return night.New(&results.Result{Kind: results.KindRun, Subject: what.suite, World: f.on, Shard: f.part, SuiteFile: what.suiteFile}, what.parted, parts), nil
+	return night.New(&results.Result{Kind: results.KindRun, Subject: what.suite, World: f.World.Value, Shard: f.part, SuiteFile: what.suiteFile}, what.parted, parts), nil
 }
 
 // runNight asks for consent, and runs a night.

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/odds"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/report"
 )
 
@@ -52,7 +53,7 @@ func oddsCommand() *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.Lock, "lock", odds.Locks[0], "the kind of lock: "+strings.Join(odds.Locks, ", "))
-	timeVar(flags, &f.TTL, "ttl", 0, "the length of a lease")
+	experiment.TimeVar(flags, &f.TTL, "ttl", 0, "the length of a lease")
 	flags.StringVar(&f.Work, "work", "", "how long a job works while it has the lock")
 	flags.StringVar(&f.Pauses, "pauses", "", "how often a worker is paused, and for how long: 6/h,p50=80ms,p99=4s is six pauses an hour (default: no pauses)")
 	flags.StringVar(&f.Unit, "unit", "", "the unit to assume if a file has bare numbers: ns, us, ms, s, min or h")
@@ -63,8 +64,8 @@ func oddsCommand() *cobra.Command {
 	flags.StringVar(&f.Restarts, "restarts", "", "how often one server restarts and loses its locks, such as 2/year")
 	flags.StringVar(&f.BareMajority, "bare-majority", "", "with --lock redlock: the share of acquires that reach only 3 of 5 servers, as a percentage or as the fraction on hammer's HTML page (default: 2.2%)")
 	flags.StringVar(&f.Failovers, "failovers", "", "with --lock sentinel: how often a replica becomes the master, such as 4/year")
-	timeVar(flags, &f.Lag, "lag", 0, "how far the replica lags behind the master at a failover")
-	timeVar(flags, &f.Downtime, "downtime", 0, "how long no worker can get a lock after a restart or a failover (default: 0, which gives the most violations)")
+	experiment.TimeVar(flags, &f.Lag, "lag", 0, "how far the replica lags behind the master at a failover")
+	experiment.TimeVar(flags, &f.Downtime, "downtime", 0, "how long no worker can get a lock after a restart or a failover (default: 0, which gives the most violations)")
 	flags.StringVar(&f.Rate, "rate", "", "how often a new job arrives, such as 20/s")
 	flags.IntVar(&f.Workers, "workers", 8, "how many workers do the jobs")
 	flags.BoolVar(&f.Together, "together", false, "all workers start each job at the same time and wait for the lock, as with a nightly job")

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/odds/pauses"
 	"lockchaos/internal/engine/distribution"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/text/program"
 )
 
@@ -37,8 +38,8 @@ func pausesCommand() *cobra.Command {
 			return f.measure(cmd.Context(), cmd.OutOrStdout())
 		},
 	}
-	timeVar(cmd.Flags(), &f.length, "for", 10*time.Minute, "how long to measure")
-	timeVar(cmd.Flags(), &f.over, "over", 10*time.Millisecond, "save only pauses of at least this length")
+	experiment.TimeVar(cmd.Flags(), &f.length, "for", 10*time.Minute, "how long to measure")
+	experiment.TimeVar(cmd.Flags(), &f.over, "over", 10*time.Millisecond, "save only pauses of at least this length")
 	cmd.Flags().StringVarP(&f.file, "output", "o", "pauses.txt", "the file in which to save the pauses, one on each line")
 	return cmd
 }

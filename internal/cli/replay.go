@@ -17,6 +17,7 @@ import (
 	"lockchaos/internal/cli/replay"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -73,7 +74,7 @@ func replayCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&r.Lock, "lock", "", "replay with this lock instead of the saved one: a built-in lock, a library as NAME@VERSION, or the command of your own lock")
-	cmd.Flags().StringArrayVar(&r.options, "option", nil, optionHelp)
+	cmd.Flags().StringArrayVar(&r.options, "option", nil, experiment.OptionHelp)
 	cmd.Flags().StringArrayVar(&r.values, "value", nil, "a value that was redacted from the adapter's command in the failure file; repeat the flag for each such value, in order")
 	cmd.Flags().BoolVar(&r.Yes, "yes", false, yesHelp)
 	r.far.add(cmd.Flags())

@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/cli/hostcmd"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -36,19 +37,10 @@ const maxJobs = 1000
 
 const yesHelp = "start the program that a saved result or failure file names, without asking; it runs with all your rights"
 
-const worldHelp = "`where` to run: local (real servers), sim (a simulation) or remote (other machines)"
-
 const resultsHelp = "save the results in this `folder`"
 
 type runFlags struct {
-	on      string
-	trials  int
-	jobs    int
-	guards  []string
-	lock    string
-	nodes   string
-	options []string
-	seed    int64
+	experiment.Experiment
 	seeds   string
 	results string
 	verbose bool
@@ -61,13 +53,10 @@ type runFlags struct {
 	into  string
 	flags *pflag.FlagSet
 
-	failed      bool // repeat the runs that were not as expected
-	yes         bool
-	worldGiven  bool
-	trialsGiven bool
-	jobsGiven   bool
-	part        *results.Shard // the parsed value of --shard; nil without it
-	save        bool           // whether to save the result of a sweep
+	failed bool // repeat the runs that were not as expected
+	yes    bool
+	part   *results.Shard // the parsed value of --shard; nil without it
+	save   bool           // whether to save the result of a sweep
 }
 
 func runCommand() *cobra.Command { return new(runFlags).command() }
@@ -97,15 +86,7 @@ func (f *runFlags) command() *cobra.Command {
 			return f.run(cmd.Context(), args, out)
 		},
 	}
-	cmd.Flags().StringVar(&f.on, "on", scenario.Local, worldHelp)
-	f.remote.add(cmd.Flags())
-	cmd.Flags().IntVar(&f.trials, "trials", 1, fmt.Sprintf("how often to repeat each run, at most %d; if you leave this out, a suite can set its own number", scenario.MaxTrials))
-	cmd.Flags().IntVar(&f.jobs, "jobs", 0, "how many runs to execute at once (default: up to two for each processor); simulations run in parallel only with --seeds")
-	cmd.Flags().StringSliceVar(&f.guards, "guard", nil, "run only these guards; unfenced is the same as none, and fenced selects the fencing check that also covers reads (default: all guards of each scenario)")
-	cmd.Flags().StringVar(&f.lock, "lock", "", "replace the lock of the scenarios with a built-in lock, a library as NAME@VERSION, or the command of your own lock, such as \"python3 my_lock.py\"; without a scenario, the built-in suite named \"lock\" runs")
-	cmd.Flags().StringArrayVar(&f.options, "option", nil, optionHelp)
-	cmd.Flags().StringVar(&f.nodes, "nodes", "", nodesHelp)
-	cmd.Flags().Int64Var(&f.seed, "seed", runner.DefaultSeed, "the random seed; each repeat from --trials takes the next one")
+	f.addSettings(experiment.Run, cmd.Flags())
 	cmd.Flags().StringVar(&f.seeds, "seeds", "", "run each seed of a range such as 1-2000 with --on sim, and count the findings; to save the counts, pass --results or --shard")
 	cmd.Flags().StringVar(&f.shard, "shard", "", "run only one part of the work, such as 0/4 for the first of four parts; chaos merge joins the results")
 	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat only the parts of the latest result that did not pass")
@@ -117,6 +98,13 @@ func (f *runFlags) command() *cobra.Command {
 	return cmd
 }
 
+// addSettings adds the flags for the experiment of a command, and for its servers on other machines.
+func (f *runFlags) addSettings(c experiment.Command, flags *pflag.FlagSet) {
+	f.Experiment, f.flags = experiment.For(c), flags
+	f.AddFlags(flags)
+	f.remote.add(flags)
+}
+
 // read checks and completes the flags that need no file.
 func (f *runFlags) read(cmd *cobra.Command, args []string) error {
 	given := cmd.Flags().Changed
@@ -126,9 +114,7 @@ func (f *runFlags) read(cmd *cobra.Command, args []string) error {
 	if f.failed && len(args) > 0 {
 		return errors.New("--failed accepts no scenarios: it repeats unexpected runs of the latest results")
 	}
-	f.flags, f.worldGiven = cmd.Flags(), given("on")
-	f.trialsGiven, f.jobsGiven = given("trials"), given("jobs")
-	return cmp.Or(f.readLock(), f.readShard(given))
+	return cmp.Or(f.Read(f.flags), f.readLock(), f.readShard(given))
 }
 
 func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
@@ -158,19 +144,19 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 	}
 	list := what.scenarios
 	for _, s := range list {
-		if err := hostcmd.Check(s.Lock.Command); err != nil && s.RunsOn(f.on) {
+		if err := hostcmd.Check(s.Lock.Command); err != nil && s.RunsOn(f.World.Value) {
 			return exit.Usage(err)
 		}
 	}
-	if err := from.AdmitScenarios(ctx, what.withCanary(), f.on); err != nil {
+	if err := from.AdmitScenarios(ctx, what.withCanary(), f.World.Value); err != nil {
 		return exit.Usage(err)
 	}
-	if c := what.canary; c != nil && !c.RunsOn(f.on) {
-		return exit.Usage(fmt.Errorf("suite %s cannot run with --on %[3]s, because its canary (self-test) %[2]s cannot", what.suite, c.Name, f.on))
+	if c := what.canary; c != nil && !c.RunsOn(f.World.Value) {
+		return exit.Usage(fmt.Errorf("suite %s cannot run with --on %[3]s, because its canary (self-test) %[2]s cannot", what.suite, c.Name, f.World.Value))
 	}
 	for _, s := range list { // if a scenario cannot run in this world, a pattern skips it, but its name is an error
-		if named := slices.Contains(args, cmp.Or(s.OriginalName, s.Name)) || slices.Contains(args, s.File); named && !s.RunsOn(f.on) {
-			return exit.Usage(fmt.Errorf("%s cannot run with --on %s: use --on %s%s", s.Name, f.on, otherWorld(f.on), redisHint(s)))
+		if named := slices.Contains(args, cmp.Or(s.OriginalName, s.Name)) || slices.Contains(args, s.File); named && !s.RunsOn(f.World.Value) {
+			return exit.Usage(fmt.Errorf("%s cannot run with --on %s: use --on %s%s", s.Name, f.World.Value, otherWorld(f.World.Value), redisHint(s)))
 		}
 	}
 	if what.parted != nil && f.into == "" {
@@ -180,10 +166,10 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 		}
 		return f.runNight(ctx, n, out)
 	}
-	if f.jobs == 0 {
-		f.jobs = runtime.NumCPU()
+	if f.Jobs.Value == 0 {
+		f.Jobs.Value = runtime.NumCPU()
 		if f.seeds == "" {
-			f.jobs *= 2
+			f.Jobs.Value *= 2
 		}
 	}
 	if f.seeds != "" {
@@ -191,7 +177,7 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 		switch {
 		case err != nil:
 			return exit.Usage(err)
-		case f.on != scenario.Simulation:
+		case f.World.Value != scenario.Simulation:
 			return exit.Usage(errors.New("--seeds needs --on sim"))
 		case f.part != nil && worker.Inside():
 			f.sweepPart(list, seeds, out)
@@ -199,10 +185,10 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 		return f.sweep(ctx, args, what, seeds, out)
 	}
 	batch := runner.Batch{
-		WorldName: f.on, Scenarios: list, Guards: f.guards, Trials: f.trials, Jobs: f.jobs, Seed: f.seed, Root: f.results,
+		WorldName: f.World.Value, Scenarios: list, Guards: f.Guards.Value, Trials: f.Trials.Value, Jobs: f.Jobs.Value, Seed: f.Seed.Value, Root: f.results,
 		Suite: what.suite, Canary: what.canary, Shard: f.part,
 	}
-	if !f.trialsGiven {
+	if !f.Trials.Given {
 		batch.TrialsOf = what.trials
 	}
 	return f.inWorld(ctx, batch, args, out, func(batch runner.Batch) error {
@@ -227,7 +213,7 @@ func headingOfRuns(b runner.Batch) *results.Result {
 // inWorld prepares a batch for the world of --on, and calls run with it. For the simulation, it
 // ends the program instead of returning.
 func (f runFlags) inWorld(ctx context.Context, batch runner.Batch, args []string, out io.Writer, run func(runner.Batch) error) error {
-	if f.on == scenario.Simulation {
+	if f.World.Value == scenario.Simulation {
 		simulateUntil(ctx, nil, func(bubble func(func())) int { // after a signal, the batch itself saves its report
 			batch.World, batch.Around, batch.Jobs = runner.Simulated, bubble, 1
 			batch.Machine = results.ThisMachine("simulated")
@@ -247,7 +233,7 @@ func (f runFlags) inWorld(ctx context.Context, batch runner.Batch, args []string
 	}
 	defer machine.Close()
 	prepare := f.prepareLocal
-	if f.on == scenario.Remote {
+	if f.World.Value == scenario.Remote {
 		prepare = f.prepareRemote
 	}
 	if f.staging != nil {
@@ -274,9 +260,9 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 	}
 	dir, done, err := batch.Run(ctx)
 	if errors.Is(err, runner.ErrNothing) {
-		if f.lock != "" && len(f.guards) > 0 {
+		if f.Lock.Value != "" && len(f.Guards.Value) > 0 {
 			err = fmt.Errorf("%w. --lock leaves out guards that need a fencing token: to test those guards, name your adapter in the file that %s init scenario writes", err, program.OutsideContainers())
-		} else if s := batch.Scenarios; len(s) == 1 && s[0].RunsOn(f.on) {
+		} else if s := batch.Scenarios; len(s) == 1 && s[0].RunsOn(f.World.Value) {
 			err = fmt.Errorf("%w. To test another guard, add it to guards and expect in the file of %s", err, s[0].Name)
 		}
 		return exit.Usage(err)
@@ -315,25 +301,32 @@ func outcome(as []*results.Assessment) error {
 }
 
 func (f runFlags) check() error {
-	if !slices.Contains([]string{scenario.Local, scenario.Simulation, scenario.Remote}, f.on) {
-		return fmt.Errorf("--on %q: expected local, sim or remote", f.on)
+	if !slices.Contains([]string{scenario.Local, scenario.Simulation, scenario.Remote}, f.World.Value) {
+		return fmt.Errorf("--on %q: expected local, sim or remote", f.World.Value)
 	}
-	if err := f.remote.check(f.on); err != nil && f.staging == nil {
+	if err := f.remote.check(f.World.Value); err != nil && f.staging == nil {
 		return err
 	}
 	if err := call.CheckRoot(f.results); err != nil {
 		return err
 	}
-	if !slices.Contains(show.Formats(), f.format) {
-		return fmt.Errorf("--format %q%s", f.format, nearest.Instead(f.format, show.Formats()))
+	formats := versusFormats
+	if f.Command == experiment.Run {
+		formats = show.Formats()
 	}
-	if f.trials < 1 || f.trials > scenario.MaxTrials {
-		return fmt.Errorf("--trials %d: expected 1 to %d", f.trials, scenario.MaxTrials)
+	if !slices.Contains(formats, f.format) {
+		return fmt.Errorf("--format %q%s", f.format, nearest.Instead(f.format, formats))
 	}
-	if f.jobsGiven && (f.jobs < 1 || f.jobs > maxJobs) {
-		return fmt.Errorf("--jobs %d: expected 1 to %d", f.jobs, maxJobs)
+	if f.Trials.Given && (f.Trials.Value < 1 || f.Trials.Value > experiment.MaxTrials) {
+		return fmt.Errorf("--trials %d: expected 1 to %d", f.Trials.Value, experiment.MaxTrials)
 	}
-	return workloads.CheckGuards(f.guards, workloads.All()...)
+	if f.Jobs.Given && (f.Jobs.Value < 1 || f.Jobs.Value > maxJobs) {
+		return fmt.Errorf("--jobs %d: expected 1 to %d", f.Jobs.Value, maxJobs)
+	}
+	if f.Command != experiment.Run { // the others know their workload
+		return nil
+	}
+	return workloads.CheckGuards(f.Guards.Value, workloads.All()...)
 }
 
 // find checks the flags, and selects the scenarios to run. last is the result for --failed.
@@ -342,10 +335,10 @@ func (f *runFlags) find(args []string, last *results.Result) (*selection, error)
 		if err := f.check(); err != nil {
 			return nil, err
 		}
-		if f.lock != "" {
-			return findWithLock(args, f.on, f.lock)
+		if f.Lock.Value != "" {
+			return findWithLock(args, f.World.Value, f.Lock.Value)
 		}
-		return find(args, f.on)
+		return find(args, f.World.Value)
 	}
 	what, err := f.repeatFailed(last)
 	if err != nil {
@@ -357,14 +350,14 @@ func (f *runFlags) find(args []string, last *results.Result) (*selection, error)
 // checkSeed rejects a first seed that is too large for the number of trials. Without --trials, a
 // suite may set this number.
 func (f runFlags) checkSeed(trialsOf map[string]int) error {
-	most := f.trials
-	if !f.trialsGiven {
+	most := f.Trials.Value
+	if !f.Trials.Given {
 		for _, n := range trialsOf {
 			most = max(most, n)
 		}
 	}
-	if f.seed > math.MaxInt64-int64(most-1) {
-		return fmt.Errorf("--seed %d: the seed is too large for %d trials", f.seed, most)
+	if f.Seed.Value > math.MaxInt64-int64(most-1) {
+		return fmt.Errorf("--seed %d: the seed is too large for %d trials", f.Seed.Value, most)
 	}
 	return nil
 }
@@ -407,5 +400,5 @@ func otherWorld(world string) string {
 
 // guardsOf returns the selected guards of a scenario in this world.
 func (f runFlags) guardsOf(s *scenario.Scenario) []string {
-	return runner.Batch{WorldName: f.on, Guards: f.guards}.GuardsOf(s)
+	return runner.Batch{WorldName: f.World.Value, Guards: f.Guards.Value}.GuardsOf(s)
 }

@@ -116,21 +116,21 @@ func (f runFlags) runSweep(ctx context.Context, args []string, sweep *runner.Swe
 	return show.SweepOutcome(sweep, why)
 }
 
-// runChildren runs the sweep in f.jobs child processes. The value of most is the maximum number of
+// runChildren runs the sweep in --jobs child processes. The value of most is the maximum number of
 // processes. runChildren calls the function take with the result of each run.
 func (f runFlags) runChildren(ctx context.Context, args []string, most int, take func(runner.Seed)) error {
 	whole := results.Shard{Of: 1}
 	if f.part != nil {
 		whole = *f.part
 	}
-	calls := make([][]string, min(f.jobs, most)) // a shard may have no seeds
+	calls := make([][]string, min(f.Jobs.Value, most)) // a shard may have no seeds
 	for i := range calls {
 		calls[i] = append([]string{"run", "--on", scenario.Simulation, "--seeds", f.seeds, "--shard", whole.Part(i, len(calls)).String()}, args...)
-		for _, g := range f.guards {
+		for _, g := range f.Guards.Value {
 			calls[i] = append(calls[i], "--guard", g)
 		}
-		if f.lock != "" {
-			calls[i] = append(calls[i], "--lock", f.lock)
+		if f.Lock.Value != "" {
+			calls[i] = append(calls[i], "--lock", f.Lock.Value)
 		}
 	}
 	if err := worker.Collect(ctx, calls, take); err != nil {

@@ -91,10 +91,6 @@ func furtherScenarios(l scenario.Lock) (names []string) {
 	return names
 }
 
-const nodesHelp = "the `servers` for --lock: 1, 3 or 5 Redis nodes, sentinel, cluster, managed, postgres, etcd, zookeeper or kube-apiserver (default: 1)"
-
-const severalNodesHelp = nodesHelp + "; a list compares several; without --lock, it applies to --locks"
-
 // find returns the scenarios that the arguments select. Without arguments, it returns the default
 // suite of the world.
 func find(args []string, world string) (*selection, error) {

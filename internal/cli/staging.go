@@ -13,7 +13,6 @@ import (
 	"lockchaos/internal/cluster/local"
 	"lockchaos/internal/cluster/ownredis"
 	"lockchaos/internal/cluster/remote"
-	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -92,17 +91,11 @@ func (f *hammerFlags) readStaging() (err error) {
 		return input.BadFlag(redisFlag, err)
 	}
 	s.url.shown = s.target.String()
-	if !given("faults") {
-		f.options.Faults = []string{"none"}
+	f.Faults.Value, f.Locks.Value = f.Faults.Or([]string{"none"}), f.Locks.Or(nil)
+	if !f.Locks.Given && !f.Lock.Given {
+		f.Locks.Value = []string{"single"}
 	}
-	if !given("locks") {
-		f.options.Locks = nil
-	}
-	if !given("locks") && f.lock == "" {
-		f.options.Locks = []string{"single"}
-	}
-	f.options.Staging = &hammer.Staging{Address: s.url.shown, Rate: s.rate}
-	f.on, f.staging = scenario.Remote, s
+	f.World.Value, f.staging = scenario.Remote, s
 	return nil
 }
 

@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/app"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/report/document"
 )
 
@@ -50,7 +51,7 @@ func watchCommand() *cobra.Command {
 	flags := cmd.Flags()
 	addServers(flags, &servers)
 	flags.StringVar(&metrics, "metrics", "", "serve metrics for Prometheus at this host:port (default: no metrics)")
-	timeVar(flags, &window, "window", 10*time.Minute, "report only on this most recent period")
+	experiment.TimeVar(flags, &window, "window", 10*time.Minute, "report only on this most recent period")
 	return cmd
 }
 

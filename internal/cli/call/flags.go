@@ -1,18 +1,15 @@
 package call
 
 import (
-	"encoding/json"
-	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"lockchaos/internal/cluster"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/program"
-	"lockchaos/internal/text/yamlfile"
 )
 
 // IntoFlag is the hidden flag with which a suite gives each of its parts a folder.
@@ -23,56 +20,29 @@ func AddInto(flags *pflag.FlagSet, into *string) {
 	flags.Lookup(IntoFlag).Hidden = true
 }
 
-// Given returns the flags that the user has set and that fit, as arguments.
-func Given(flags *pflag.FlagSet, fits func(name string) bool) (args []string) {
-	flags.Visit(func(f *pflag.Flag) {
-		if !fits(f.Name) {
-			return
-		}
-		values := []string{f.Value.String()}
-		if list, ok := f.Value.(pflag.SliceValue); ok {
-			values = list.GetSlice()
-		}
-		if f.Value.Type() == "stringSlice" {
-			values = []string{program.CommaList(values)}
-		}
-		for _, value := range values {
-			args = append(args, "--"+f.Name+"="+value)
-		}
-	})
-	return args
-}
-
 // Of returns a command's name and flags, so that a later call can repeat it. It leaves out the flags for output.
 func Of(kind results.Kind, flags *pflag.FlagSet) []string {
 	decidesWork := func(name string) bool {
 		return !slices.Contains([]string{"results", IntoFlag, "shard", "format", "verbose"}, name)
 	}
-	return append([]string{string(kind)}, Given(flags, decidesWork)...)
+	return append([]string{string(kind)}, experiment.Arguments(flags, decidesWork)...)
 }
 
-// ReadOptions reads the values of --option.
-func ReadOptions(texts []string) (map[string]any, error) {
-	options := map[string]any{}
-	for _, option := range texts {
-		var value any
-		name, text, _ := strings.Cut(option, "=")
-		if err := yamlfile.Parse([]byte(text), "--option", &value, func() error { return nil }); err != nil || value == nil {
-			return nil, fmt.Errorf("--option %q: expected NAME=VALUE, such as tries=1", option)
+// Repeat returns the call of Of as a line for a shell. It ends with the seed, if the command has one.
+func Repeat(kind results.Kind, flags *pflag.FlagSet) string {
+	words := []string{program.Name(), string(kind)}
+	for _, arg := range program.Typed(Of(kind, flags)[1:]) {
+		flag, value, _ := strings.Cut(arg, "=")
+		if flags.Lookup(flag[2:]).NoOptDefVal != "" {
+			words = append(words, arg)
+		} else if flag != "--seed" && flag != "--token-file" {
+			words = append(words, flag, program.Quote(value))
 		}
-		options[name] = value
 	}
-	return options, nil
-}
-
-// OptionText returns the value of --option that ReadOptions reads as this name and value.
-func OptionText(name string, value any) string {
-	plain := fmt.Sprintf("%s=%v", name, value)
-	if read, err := ReadOptions([]string{plain}); err == nil && reflect.DeepEqual(read[name], value) {
-		return plain
+	if seed := flags.Lookup("seed"); seed != nil {
+		words = append(words, "--seed", seed.Value.String())
 	}
-	quoted, _ := json.Marshal(value) // ReadOptions refuses an empty value
-	return name + "=" + string(quoted)
+	return strings.Join(words, " ")
 }
 
 var RemoteFlags = []string{"cluster", "node", "token-file", OwnFlag}

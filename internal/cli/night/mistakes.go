@@ -2,10 +2,10 @@ package night
 
 import (
 	"errors"
-	"reflect"
+	"maps"
 	"slices"
-	"strings"
 
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
 )
@@ -32,42 +32,38 @@ var restOn = map[string][]string{
 	"keys":       {"workers"},
 }
 
-// planEntry plans the entry at a path of the suite. If the entry has a mistake, the part is empty.
-func planEntry[T any](suite *scenario.Suite, at string, entry T, plan func(T) (Part, error)) (p Part, errs error) {
+// planEntry plans a part of the suite. If its entry has a mistake, the part is empty.
+func planEntry(suite *scenario.Suite, part scenario.Part, plan func(experiment.Entry) (Part, error)) (p Part, errs error) {
 	var gone []string
 	var takeOut func(string)
-	fields := reflect.ValueOf(&entry).Elem()
+	entry := maps.Clone(part.Entry)
 	takeOut = func(key string) {
 		gone = append(gone, key)
-		for field, value := range fields.Fields() {
-			if field.Tag.Get("yaml") == key || strings.EqualFold(field.Name, key) { // a search has two fields for nodes
-				value.SetZero()
-			}
-		}
+		delete(entry, key)
 		for _, other := range restOn[key] {
 			takeOut(other)
 		}
 	}
-	for field := range fields.Fields() {
-		if key := field.Tag.Get("yaml"); !suite.Sound(at + "." + key) {
-			takeOut(key)
+	for _, key := range part.Command.Keys() {
+		if !suite.Sound(part.At + "." + key.Name) {
+			takeOut(key.Name)
 		}
 	}
 	for {
 		p, err := plan(entry)
 		if err == nil && gone == nil {
-			p.at = at
+			p.entry = &part
 			return p, nil
 		}
 		if err == nil {
 			return Part{}, errs
 		}
 		flag, message := flagOf(err)
-		if slices.Contains(gone, keyOf(at, flag)) {
+		if slices.Contains(gone, keyOf(part, flag)) {
 			return Part{}, errs
 		}
-		errs = errors.Join(errs, errorOfPart(suite, at, flag, message))
-		takeOut(keyOf(at, flag))
+		errs = errors.Join(errs, errorOfPart(suite, part, flag, message))
+		takeOut(keyOf(part, flag))
 	}
 }
 
@@ -79,20 +75,18 @@ func flagOf(err error) (flag, message string) {
 	return "", err.Error()
 }
 
-// keyOf returns the key of a flag in the entry at a path. An error without a flag is about the lock.
-func keyOf(at, flag string) string {
+// keyOf returns the key of a flag in a part. An error without a flag is about the lock.
+func keyOf(part scenario.Part, flag string) string {
 	switch {
-	case flag == "option":
-		return "options"
 	case flag != "":
-		return strings.ReplaceAll(flag, "-", "_")
-	case strings.HasPrefix(at, "searches"):
+		return part.Command.KeyOf(flag)
+	case part.Command == experiment.Explore:
 		return "lock"
 	}
 	return "locks"
 }
 
 // errorOfPart points to the key of a flag.
-func errorOfPart(suite *scenario.Suite, at, flag, message string) error {
-	return suite.ErrorAt(at+"."+keyOf(at, flag), message)
+func errorOfPart(suite *scenario.Suite, part scenario.Part, flag, message string) error {
+	return suite.ErrorAt(part.At+"."+keyOf(part, flag), message)
 }

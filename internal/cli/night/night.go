@@ -110,10 +110,10 @@ func (n *Night) runPart(ctx context.Context, p Part, out io.Writer) error {
 		if _, err := kinds.End(r, code, gap); err != nil {
 			return err
 		}
-	} else if r.ExitCode == results.ExitUsage && p.at != "" && r.WrongFlag != "" {
-		return errorOfPart(n.suite, p.at, r.WrongFlag, input.WithoutFlag(r.WrongFlag, r.Gap))
-	} else if r.ExitCode == results.ExitUsage && p.at != "" {
-		return errorOfPart(n.suite, p.at, "", "it did not run, and the output above says why")
+	} else if r.ExitCode == results.ExitUsage && p.entry != nil && r.WrongFlag != "" {
+		return errorOfPart(n.suite, *p.entry, r.WrongFlag, input.WithoutFlag(r.WrongFlag, r.Gap))
+	} else if r.ExitCode == results.ExitUsage && p.entry != nil {
+		return errorOfPart(n.suite, *p.entry, "", "it did not run, and the output above says why")
 	}
 	return nil
 }

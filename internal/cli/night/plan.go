@@ -9,7 +9,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/google/shlex"
 
@@ -20,6 +19,7 @@ import (
 	"lockchaos/internal/commands/inventory"
 	"lockchaos/internal/commands/versus"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
@@ -27,11 +27,11 @@ import (
 	"lockchaos/internal/text/redact"
 )
 
-// Part is a planned part of a suite. at is the path of its entry in the file, such as searches[0].
+// Part is a planned part of a suite.
 type Part struct {
 	*results.Result
-	at   string
-	From hostcmd.Origin // of its call
+	entry *scenario.Part // nil unless a suite has planned it
+	From  hostcmd.Origin // of its call
 
 	hammer *hammer.Plan // nil for other kinds
 }
@@ -39,45 +39,23 @@ type Part struct {
 // Plan plans the searches, comparisons and hammers of a suite. world is the value of --on, and remote has its flags. The
 // error has the mistakes of all of them.
 func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, errs error) {
-	add := func(p Part, err error) {
-		if p.Result != nil && slices.ContainsFunc(parts, func(other Part) bool { return other.Folder() == p.Folder() }) {
-			err = suite.ErrorAt(p.at+".name", fmt.Sprintf("two entries have the name %s: give each its own name", p.Name))
-		} else if p.Result != nil {
-			parts = append(parts, p)
-		}
+	for i, part := range suite.Parts {
+		p, err := planEntry(suite, part, func(entry experiment.Entry) (Part, error) {
+			return planPart(suite, part.Command, entry, world, remote)
+		})
 		errs = errors.Join(errs, err)
-	}
-	for i, s := range suite.Searches {
-		add(planEntry(suite, fmt.Sprintf("searches[%d]", i), s, func(s scenario.Search) (p Part, err error) {
-			s.Lock = commandBeside(suite, cmp.Or(s.Lock, anyLock))
-			p.Result, err = planSearch(suite, s)
-			if err == nil && s.Name == "" && redact.Lock(s.Lock) != s.Lock { // its name lacks the values that tell it apart
-				p.Name = scenario.Numbered(p.Name, func(name string) bool {
-					return slices.ContainsFunc(parts, func(p Part) bool { return p.Name == name }) || slices.ContainsFunc(suite.Searches[i+1:], hasName(name))
-				})
-			}
-			return p, err
-		}))
-	}
-	for i, c := range suite.Comparisons {
-		add(planEntry(suite, fmt.Sprintf("comparisons[%d]", i), c, func(c scenario.Comparison) (p Part, err error) {
-			c.Locks = filesBeside(suite, c.Locks)
-			if c.Locks == nil {
-				c.Locks = []string{anyLock}
-			}
-			p.Result, err = planVersus(c, cmp.Or(c.On, world), remote)
-			return p, err
-		}))
-	}
-	for i, h := range suite.Hammers {
-		add(planEntry(suite, fmt.Sprintf("hammers[%d]", i), h, func(h scenario.HammerCall) (p Part, err error) {
-			h.Locks = filesBeside(suite, h.Locks)
-			if h.Accept != "" {
-				h.Accept = suite.Beside(h.Accept)
-			}
-			p.hammer, p.Result, err = planHammer(h, cmp.Or(h.On, world), remote)
-			return p, err
-		}))
+		if p.Result == nil {
+			continue
+		}
+		if lock := part.Entry.Text("lock"); part.Entry["name"] == nil && redact.Lock(lock) != lock { // its name lacks the values that tell it apart
+			p.Name = scenario.Numbered(p.Name, func(name string) bool {
+				return slices.ContainsFunc(parts, func(p Part) bool { return p.Name == name }) || slices.ContainsFunc(suite.Parts[i+1:], hasName(name))
+			})
+		}
+		if slices.ContainsFunc(parts, func(other Part) bool { return other.Folder() == p.Folder() }) {
+			errs = errors.Join(errs, suite.ErrorAt(part.At+".name", fmt.Sprintf("two entries have the name %s: give each its own name", p.Name)))
+		}
+		parts = append(parts, p)
 	}
 	if errs != nil {
 		return nil, errs
@@ -86,10 +64,11 @@ func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, e
 }
 
 // hasName matches a search that gets a name without a number.
-func hasName(name string) func(scenario.Search) bool {
-	return func(s scenario.Search) bool {
-		l, err := scenario.ParseLock(s.Lock)
-		return s.Name == name || s.Name == "" && err == nil && redact.Lock(s.Lock) == s.Lock && l.Family() == name
+func hasName(name string) func(scenario.Part) bool {
+	return func(p scenario.Part) bool {
+		given, lock := p.Entry.Text("name"), p.Entry.Text("lock")
+		l, err := scenario.ParseLock(lock)
+		return p.Command == experiment.Explore && (given == name || given == "" && err == nil && redact.Lock(lock) == lock && l.Family() == name)
 	}
 }
 
@@ -134,115 +113,85 @@ func checkCommand(command []string) error {
 	return hostcmd.Check(command)
 }
 
-func planSearch(suite *scenario.Suite, s scenario.Search) (heading *results.Result, err error) {
-	o := explore.Options{Lock: s.Lock, Settings: s.Options, World: s.On, Replica: s.Replica, Clock: s.Clock, Only: s.Only}
-	if s.Accept != "" {
-		o.Accept = suite.Beside(s.Accept)
+// complete returns a copy of an entry with the values that come from its suite: the paths of its files, the version of its
+// library, and the world.
+func complete(suite *scenario.Suite, c experiment.Command, entry experiment.Entry, world string) (experiment.Entry, error) {
+	entry = maps.Clone(entry)
+	if file := entry.Text("accept"); file != "" {
+		entry["accept"] = []string{suite.Beside(file)}
 	}
-	if s.VersionFrom != "" {
-		o.Lock, err = inventory.WithVersion(s.Lock, suite.Beside(s.VersionFrom))
+	if c != experiment.Explore {
+		if c == experiment.Versus && entry["locks"] == nil {
+			entry["locks"] = []string{anyLock}
+		}
+		entry["locks"], entry["on"] = filesBeside(suite, entry["locks"]), []string{cmp.Or(entry.Text("on"), world)}
+		return entry, nil
+	}
+	var err error
+	lock := commandBeside(suite, cmp.Or(entry.Text("lock"), anyLock))
+	if project := entry.Text("version_from"); project != "" {
+		lock, err = inventory.WithVersion(lock, suite.Beside(project))
+	}
+	entry["lock"] = []string{lock}
+	return entry, input.BadFlag("version-from", err)
+}
+
+// planPart lets a command check an entry, as it would check its flags.
+func planPart(suite *scenario.Suite, c experiment.Command, typed experiment.Entry, world string, remote []string) (p Part, err error) {
+	entry, err := complete(suite, c, typed, world)
+	if err != nil {
+		return p, err
+	}
+	e, args, err := entry.Parse(c)
+	if err != nil {
+		return p, err
+	}
+	e.World.Given = typed["on"] != nil
+	switch c {
+	case experiment.Explore:
+		p.Result, err = planSearch(e)
+	case experiment.Versus:
+		p.Result, err = planVersus(e)
+	default:
+		p.hammer, p.Result, err = planHammer(e)
 	}
 	if err != nil {
-		return nil, input.BadFlag("version-from", err)
+		return p, err
 	}
-	if s.Nodes == nil {
-		o.Server = string(s.Layout)
+	if p.World != e.World.Value { // the call must choose the simulation itself, so that it says why
+		args = slices.DeleteFunc(args, func(arg string) bool { return arg == "--on="+e.World.Value })
 	}
-	args := arguments{"explore"}
-	args.text("accept", o.Accept)
-	args.text("clock", o.Clock)
-	setFlag(&args, "depth", s.Depth, &o.Depth)
-	setFlag(&args, "for", (*time.Duration)(s.For), &o.For)
-	setFlag(&args, "hosts", s.Hosts, &o.Hosts)
-	args.toggle("keep-going", s.KeepGoing)
-	args.text("lock", o.Lock)
-	args.text("nodes", o.Server)
-	setFlag(&args, "nodes", s.Nodes, &o.Nodes)
-	args.text("on", o.World)
-	args.text("only", program.CommaList(o.Only))
-	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
-		args.text("option", call.OptionText(name, s.Options[name]))
+	if p.World == scenario.Remote {
+		args = append(args, remote...)
 	}
-	args.toggle("replica", o.Replica)
-	setFlag(&args, "ttl", (*time.Duration)(s.TTL), &o.TTL)
-	if heading, err = o.Heading(); err != nil {
+	p.Name, p.Call = cmp.Or(entry.Text("name"), p.Name, "locks"), args
+	return p, nil
+}
+
+func planSearch(e experiment.Experiment) (*results.Result, error) {
+	o, err := explore.OptionsOf(e)
+	if err != nil {
+		return nil, input.BadFlag("option", err)
+	}
+	heading, err := o.Heading()
+	if err != nil {
 		return nil, err
 	}
-	lock, _ := scenario.Choose(o.Lock, o.Settings, "")   // Heading has checked it
-	heading.Name = cmp.Or(s.Name, lock.Family(), "lock") // it has no version, so it stays after an upgrade
-	heading.Call = args
+	lock, _ := scenario.Choose(o.Lock, o.Settings, "") // Heading has checked it
+	heading.Name = cmp.Or(lock.Family(), "lock")       // it has no version, so it stays after an upgrade
 	return heading, checkCommand(lock.Command)
 }
 
-func planVersus(c scenario.Comparison, world string, remote []string) (*results.Result, error) {
-	o := versus.Defaults()
-	o.Locks, o.World = c.Locks, world
-	o.Workload, o.Persistence = cmp.Or(c.Workload, o.Workload), cmp.Or(c.Persistence, o.Persistence)
-	o.CheckHost, o.MaySimulate = checkCommand, c.On == ""
-	o.TTLGiven, o.DownAfterGiven = c.TTL != nil, c.DownAfter != nil
-	args := arguments{"versus"}
-	setFlag(&args, "down-after", (*time.Duration)(c.DownAfter), &o.DownAfter)
-	setFlag(&args, "hosts", c.Hosts, &o.Hosts)
-	args.text("locks", program.CommaList(c.Locks))
-	args.text("on", world)
-	args.text("persistence", c.Persistence)
-	setFlag(&args, "seeds", c.Seeds, &o.Seeds)
-	setFlag(&args, "ttl", (*time.Duration)(c.TTL), &o.TTL)
-	setFlag(&args, "work", (*time.Duration)(c.Work), &o.Work)
-	args.text("workload", c.Workload)
-	if world == scenario.Remote {
-		args = append(args, remote...)
-	}
-	plan, err := versus.Plan(o)
+func planVersus(e experiment.Experiment) (*results.Result, error) {
+	plan, err := versus.Plan(e, "", checkCommand)
 	if err != nil {
 		return nil, err
 	}
-	if plan.Describe().World != world { // the call must choose the simulation itself, so that it says why
-		args = slices.DeleteFunc(args, func(arg string) bool { return arg == "--on="+world })
-	}
-	heading := call.Heading(plan.Describe(), args)
-	heading.Name = cmp.Or(c.Name, "locks")
-	return heading, nil
+	return call.Heading(plan.Describe(), nil), nil
 }
 
-func planHammer(h scenario.HammerCall, world string, remote []string) (*hammer.Plan, *results.Result, error) {
-	o := hammer.Defaults()
-	o.World, o.Guards = world, h.Guard
-	o.Workload, o.Work = cmp.Or(h.Workload, o.Workload), cmp.Or(h.Work, o.Work)
-	if h.Locks != nil {
-		o.Locks = h.Locks
-	}
-	if h.Faults != nil {
-		o.Faults = h.Faults
-	}
-	o.Persistence, o.Accept = h.Persistence, h.Accept
-	args := arguments{"hammer"}
-	args.text("accept", h.Accept)
-	for _, name := range slices.Sorted(maps.Keys(h.Assume)) {
-		o.Assume = append(o.Assume, fmt.Sprint(name, "=", h.Assume[name]))
-		args.text("assume", o.Assume[len(o.Assume)-1])
-	}
-	o.Budget = h.Budget
-	args.text("budget", h.Budget)
-	setFlag(&args, "down-after", (*time.Duration)(h.DownAfter), &o.DownAfter)
-	setFlag(&args, "every", (*time.Duration)(h.Every), &o.Every)
-	args.text("faults", program.CommaList(h.Faults))
-	setFlag(&args, "for", (*time.Duration)(h.For), &o.For)
-	args.text("guard", program.CommaList(h.Guard))
-	setFlag(&args, "keys", h.Keys, &o.Keys)
-	args.text("locks", program.CommaList(h.Locks))
-	args.text("on", world)
-	args.text("persistence", h.Persistence)
-	setFlag(&args, "rest", (*time.Duration)(h.Rest), &o.Rest)
-	setFlag(&args, "seed", h.Seed, &o.Seed)
-	setFlag(&args, "ttl", (*time.Duration)(h.TTL), &o.TTL)
-	args.text("work", h.Work)
-	setFlag(&args, "workers", h.Workers, &o.Workers)
-	args.text("workload", h.Workload)
-	if world == scenario.Remote {
-		args = append(args, remote...)
-	}
-	plan, err := hammer.New(o)
+func planHammer(e experiment.Experiment) (*hammer.Plan, *results.Result, error) {
+	plan, err := hammer.New(e, hammer.Caller{})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -251,30 +200,5 @@ func planHammer(h scenario.HammerCall, world string, remote []string) (*hammer.P
 			return nil, nil, err
 		}
 	}
-	heading := call.Heading(plan.Describe(), args)
-	heading.Name = cmp.Or(h.Name, "locks")
-	return plan, heading, nil
-}
-
-// arguments repeat a part as a command. They have a flag for each key that the suite has set.
-type arguments []string
-
-func (a *arguments) text(flag, value string) {
-	if value != "" {
-		*a = append(*a, "--"+flag+"="+value)
-	}
-}
-
-func (a *arguments) toggle(flag string, on bool) {
-	if on {
-		a.text(flag, "true")
-	}
-}
-
-// setFlag gives the value of a key to its option and to its flag, unless it is nil.
-func setFlag[T any](a *arguments, flag string, key, option *T) {
-	if key != nil {
-		*option = *key
-		a.text(flag, fmt.Sprint(*key))
-	}
+	return plan, call.Heading(plan.Describe(), nil), nil
 }

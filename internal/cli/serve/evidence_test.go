@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"lockchaos/internal/commands/hammer"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -48,8 +49,8 @@ func TestTheExamplesSayWhatBecameOfTheData(t *testing.T) {
 
 func TestPorcupinesPictureHasAHeadingAndAKey(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	dir, o := t.TempDir(), hammer.Defaults()
-	o.Locks, o.Faults, o.Guards = []string{"single"}, []string{"pause"}, []string{"none"}
+	dir, o := t.TempDir(), experiment.For(experiment.Hammer)
+	o.Locks.Value, o.Faults.Value, o.Guards.Value = []string{"single"}, []string{"pause"}, []string{"none"}
 	saveHammer(t, dir, "", o)
 	x := newTab(t)
 	for _, file := range []string{"porcupine.html", "single.hammer/none/t1/porcupine-resource.html"} {
@@ -67,8 +68,8 @@ func TestPorcupinesPictureHasAHeadingAndAKey(t *testing.T) {
 
 func TestEachFailureFileIsALink(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	dir, o := t.TempDir(), hammer.Defaults()
-	o.Locks, o.Faults, o.Guards, o.For = []string{"single"}, []string{"random"}, []string{"none"}, 4*time.Minute
+	dir, o := t.TempDir(), experiment.For(experiment.Hammer)
+	o.Locks.Value, o.Faults.Value, o.Guards.Value, o.For = []string{"single"}, []string{"random"}, []string{"none"}, experiment.Given(4*time.Minute)
 	saveHammer(t, dir, "", o)
 	r, err := hammer.Open(dir)
 	if err != nil {

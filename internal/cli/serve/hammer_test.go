@@ -19,6 +19,7 @@ import (
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/cluster/sim/vtime"
 	"lockchaos/internal/commands/hammer"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -26,16 +27,16 @@ import (
 )
 
 // saveHammer simulates a hammer into a folder, as if it had begun at a commit.
-func saveHammer(t *testing.T, dir, commit string, o hammer.Options) {
+func saveHammer(t *testing.T, dir, commit string, o experiment.Experiment) {
 	t.Helper()
-	o.World, o.Command = scenario.Simulation, "chaos hammer"
-	o.Estimates, o.Bubble = true, func(run func()) { vtime.Bubble(t, run) }
-	c, err := hammer.New(o)
+	o.World.Value = scenario.Simulation
+	bubble := func(run func()) { vtime.Bubble(t, run) }
+	c, err := hammer.New(o, hammer.Caller{Repeat: "chaos hammer", Estimates: true, Bubble: bubble})
 	if err != nil {
 		t.Fatal(err)
 	}
 	batch, _ := c.Batch()
-	batch.World, batch.Jobs, batch.Dir, batch.Around = runner.Simulated, 1, dir, o.Bubble
+	batch.World, batch.Jobs, batch.Dir, batch.Around = runner.Simulated, 1, dir, bubble
 	batch.Machine = results.ThisMachine("simulated")
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
@@ -53,12 +54,12 @@ func saveHammer(t *testing.T, dir, commit string, o hammer.Options) {
 
 func TestTheTrendShowsEachLockOverTheNights(t *testing.T) {
 	testtier.In(t, testtier.Main)
-	root, o := t.TempDir(), hammer.Defaults()
-	o.Locks, o.Faults, o.Guards = []string{"single"}, []string{"holder-crash"}, []string{"none"}
+	root, o := t.TempDir(), experiment.For(experiment.Hammer)
+	o.Locks.Value, o.Faults.Value, o.Guards.Value = []string{"single"}, []string{"holder-crash"}, []string{"none"}
 	saveHammer(t, filepath.Join(root, "night1"), "1111111aaabbb", o)
-	o.TTL = 3 * time.Second
+	o.TTL = experiment.Given(3 * time.Second)
 	saveHammer(t, filepath.Join(root, "night2"), "<i>2222222", o)
-	o.Faults, o.TTL, o.For = []string{"random"}, 0, 3*time.Minute
+	o.Faults.Value, o.TTL, o.For = []string{"random"}, experiment.Given[time.Duration](0), experiment.Given(3*time.Minute)
 	saveHammer(t, filepath.Join(root, "night3"), "", o)
 	var page strings.Builder
 	if err := serve.TrendFrom(&page, root, filepath.Dir(root)); err != nil {
@@ -75,10 +76,10 @@ func TestTheTrendShowsEachLockOverTheNights(t *testing.T) {
 
 func TestAHammerWithAnotherLockStaysInItsTrend(t *testing.T) {
 	testtier.In(t, testtier.Main)
-	root, o := t.TempDir(), hammer.Defaults()
-	o.Faults, o.Guards, o.Work, o.For = []string{"pause"}, []string{"none"}, "200ms", 4*time.Second
+	root, o := t.TempDir(), experiment.For(experiment.Hammer)
+	o.Faults.Value, o.Guards.Value, o.Work.Value, o.For = []string{"pause"}, []string{"none"}, "200ms", experiment.Given(4*time.Second)
 	for i, lock := range []string{"single", "single", "single-bare-del"} {
-		o.Locks = []string{lock}
+		o.Locks.Value = []string{lock}
 		saveHammer(t, filepath.Join(root, fmt.Sprint("night", i)), "", o)
 	}
 	found := func(path, pattern string) (all []string) {
@@ -130,7 +131,7 @@ const collisions = `Array.from(document.querySelectorAll("svg, .year")).filter((
 const scrolling = `Array.from(document.querySelectorAll("html, .scroll, pre")).filter((e) => e.scrollWidth > e.clientWidth + 1).length`
 
 // mailedPage simulates a hammer, and returns the address of a copy of its page that has no other file beside it.
-func mailedPage(t *testing.T, o hammer.Options) string {
+func mailedPage(t *testing.T, o experiment.Experiment) string {
 	t.Helper()
 	dir := t.TempDir()
 	saveHammer(t, dir, "", o)
@@ -173,12 +174,12 @@ var quickYear = []string{"crashes=0/year", "hangs=0/year", "cuts=0/year", "split
 
 func TestThePageOfAHammerFitsEachScreen(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	one, six, random := hammer.Defaults(), hammer.Defaults(), hammer.Defaults()
-	one.Locks = []string{"sentinel"}
-	six.Locks, six.Guards = []string{"single", "single:hardened", "single-bare-del", "sentinel", "redsync-single", "redlock:hardened"}, []string{"none"}
-	six.Assume = quickYear
-	random.Locks, random.Faults, random.For = []string{"sentinel"}, []string{"random"}, 2*time.Minute
-	for name, o := range map[string]hammer.Options{"one lock": one, "six locks": six, "random faults": random} {
+	one, six, random := experiment.For(experiment.Hammer), experiment.For(experiment.Hammer), experiment.For(experiment.Hammer)
+	one.Locks.Value = []string{"sentinel"}
+	six.Locks.Value, six.Guards.Value = []string{"single", "single:hardened", "single-bare-del", "sentinel", "redsync-single", "redlock:hardened"}, []string{"none"}
+	six.Assume.Value = quickYear
+	random.Locks.Value, random.Faults.Value, random.For = []string{"sentinel"}, []string{"random"}, experiment.Given(2*time.Minute)
+	for name, o := range map[string]experiment.Experiment{"one lock": one, "six locks": six, "random faults": random} {
 		t.Run(name, func(t *testing.T) {
 			page, x := mailedPage(t, o), newTab(t)
 			x.checkLayout(t, page)
@@ -189,9 +190,9 @@ func TestThePageOfAHammerFitsEachScreen(t *testing.T) {
 
 func TestTheTableOfManyLocksFitsTheFirstScreen(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	o := hammer.Defaults()
-	o.Locks, o.Workers = []string{"single", "single:hardened", "sentinel", "sentinel:hardened", "redlock:hardened"}, 2
-	o.Assume = quickYear
+	o := experiment.For(experiment.Hammer)
+	o.Locks.Value, o.Workers.Value = []string{"single", "single:hardened", "sentinel", "sentinel:hardened", "redlock:hardened"}, 2
+	o.Assume.Value = quickYear
 	page, x := mailedPage(t, o), newTab(t)
 	x.do(t, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(page))
 	x.expect(t, "on the first screen", map[string]string{
@@ -205,7 +206,7 @@ func TestTheTableOfManyLocksFitsTheFirstScreen(t *testing.T) {
 
 func TestTheFirstScreenOfAHammerHasTheAnswer(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	page, x := mailedPage(t, hammer.Defaults()), newTab(t)
+	page, x := mailedPage(t, experiment.For(experiment.Hammer)), newTab(t)
 	x.do(t, chromedp.EmulateViewport(1280, 800), chromedp.Navigate(page))
 	x.expect(t, "on the first screen", map[string]string{
 		`/^Sentinel across three zones meets 99.99 %, with [\d.]+ violations? a year, excluding pauses$/.test(document.querySelector("h1").innerText)`:                          "true",

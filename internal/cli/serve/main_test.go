@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/cli/serve/play"
 	"lockchaos/internal/cluster/sim/vtime"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -65,7 +66,7 @@ func saveRuns(t *testing.T, root, suite string, more ...string) string {
 	}
 	batch := runner.Batch{
 		World: runner.Simulated, WorldName: scenario.Simulation, Around: func(f func()) { vtime.Bubble(t, f) }, Suite: suite,
-		Scenarios: all, Guards: []string{"none", "fence"}, Trials: 1, Jobs: 1, Seed: runner.DefaultSeed,
+		Scenarios: all, Guards: []string{"none", "fence"}, Trials: 1, Jobs: 1, Seed: experiment.DefaultSeed,
 		Root: root, Machine: results.ThisMachine("simulated"), Progress: report.NewProgress(nowhere{}, false, 100, false),
 	}
 	dir, done, err := batch.Run(t.Context())

@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/cli/kinds"
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/commands/hammer"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
@@ -25,11 +26,11 @@ import (
 // for its lease. So does a paused one, which also gives two holders in each night.
 func saveNights(t *testing.T, leases ...time.Duration) (root string) {
 	t.Helper()
-	root, o := t.TempDir(), hammer.Defaults()
-	o.Locks, o.Faults, o.Guards, o.Workers, o.For = []string{"single"}, []string{"holder-crash", "pause"}, []string{"none"}, 2, 3*time.Minute
-	o.Rest = time.Second
+	root, o := t.TempDir(), experiment.For(experiment.Hammer)
+	o.Locks.Value, o.Faults.Value, o.Guards.Value, o.Workers.Value, o.For = []string{"single"}, []string{"holder-crash", "pause"}, []string{"none"}, 2, experiment.Given(3*time.Minute)
+	o.Rest.Value = time.Second
 	for i, lease := range leases {
-		o.TTL = lease
+		o.TTL = experiment.Given(lease)
 		saveHammer(t, filepath.Join(root, fmt.Sprint("night", i+1)), fmt.Sprint(i+1, "234567890abc"), o)
 	}
 	return root
@@ -227,8 +228,8 @@ func TestFourNightsInABrowser(t *testing.T) {
 // The page of a hammer lies in a sandbox, which must allow the download.
 func TestAFailureFileDownloadsInABrowser(t *testing.T) {
 	testtier.In(t, testtier.CI)
-	root, downloads, o := t.TempDir(), t.TempDir(), hammer.Defaults()
-	o.Locks, o.Faults, o.Guards, o.For, o.Work = []string{"single-bare-del"}, []string{"random"}, []string{"none"}, 15*time.Second, "800ms-1300ms"
+	root, downloads, o := t.TempDir(), t.TempDir(), experiment.For(experiment.Hammer)
+	o.Locks.Value, o.Faults.Value, o.Guards.Value, o.For, o.Work.Value = []string{"single-bare-del"}, []string{"random"}, []string{"none"}, experiment.Given(15*time.Second), "800ms-1300ms"
 	dir := filepath.Join(root, "night")
 	saveHammer(t, dir, "", o)
 	r, err := hammer.Open(dir)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"runtime"
+	"strconv"
 	"time"
 
 	"lockchaos/internal/client/locks"
@@ -18,6 +19,7 @@ import (
 	"lockchaos/internal/commands/explore/simulated"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/accept"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
@@ -52,6 +54,25 @@ type Options struct {
 	// Confirmed is called with each bug that fails the search, as soon as it counts. Its schedule is not yet the shortest.
 	Confirmed func(bug *Result)
 	Place
+}
+
+// OptionsOf returns the search of an experiment. Its error is the user's.
+func OptionsOf(e experiment.Experiment) (o Options, err error) {
+	o = Options{
+		Lock: e.Lock.Value, World: e.World.Value, Replica: e.Replica.Value, Hosts: e.Workers.Value, Clock: e.Clock.Value, TTL: e.TTL.Value,
+		Depth: e.Depth.Value, For: e.For.Value, KeepGoing: e.KeepGoing.Value, Jobs: e.Jobs.Value, Only: e.Only.Value, Accept: e.Accept.Value,
+	}
+	switch isUnlimited := !e.Depth.Given && !e.For.Given; {
+	case isUnlimited && e.Only.Given:
+		o.Depth = 1
+	case isUnlimited:
+		o.Spare = experiment.SpareTime
+	}
+	if o.Nodes, err = strconv.Atoi(e.Nodes.Value); err != nil {
+		o.Server = e.Nodes.Value
+	}
+	o.Settings, err = experiment.ReadOptions(e.Options.Value)
+	return o, err
 }
 
 // Place says where schedules run.

@@ -37,7 +37,7 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 	run := func(lock string) *hammered {
 		if calls[lock] == nil {
 			o := randomOptions(time.Hour, lock)
-			o.Seed, o.TTL = *firstSeed, 3*time.Second
+			o.Seed.Value, o.TTL = *firstSeed, given(3*time.Second)
 			calls[lock], _ = simulated(t, o, nil)
 		}
 		return calls[lock]
@@ -87,9 +87,9 @@ func TestTheRecipeSurvivesRandomFaultsInACrowd(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
 	for _, workers := range []int{5, 50} {
 		o := randomOptions(10*time.Minute, recipe)
-		o.Seed, o.TTL, o.Workers = *firstSeed, 8*time.Second, workers
+		o.Seed.Value, o.TTL, o.Workers.Value = *firstSeed, given(8*time.Second), workers
 		simulation, _ := simulated(t, o, nil)
-		o.World, o.For = scenario.Local, 4*time.Minute
+		o.World.Value, o.For = scenario.Local, given(4*time.Minute)
 		real, _, _ := onServers(t, o)
 		for _, c := range []*hammered{simulation, real} {
 			share := idleShare(c)

@@ -34,7 +34,7 @@ func TestTheGeneralFixEndsASimulatedOutage(t *testing.T) {
 	} {
 		run := func(lock string) *hammered {
 			o := options(0, c.fault, lock)
-			o.Guards = []string{"none"}
+			o.Guards.Value = []string{"none"}
 			h, _ := simulated(t, o, nil)
 			return h
 		}

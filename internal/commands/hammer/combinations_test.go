@@ -20,7 +20,7 @@ func TestAPartitionWithClockSkewBreaksRedlockButNotTheFence(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(20*time.Second, "partition+clock-skew", "redlock")
-	o.Guards = []string{"unfenced", "fenced"}
+	o.Guards.Value = []string{"unfenced", "fenced"}
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected, "two holders", "porcupine.html")
 	unfenced, fenced := c.result.Rows[0], c.result.Rows[1]
@@ -55,7 +55,7 @@ func TestPairsOfFaultsTakeEffectAndAccuseNoCorrectLock(t *testing.T) {
 	var all [][2]string
 	for _, lock := range []string{"single", "sentinel", "redlock", "redsync-single", "redislock"} {
 		for _, pair := range pairs() {
-			if _, err := New(unguarded(pair, lock)); err == nil {
+			if _, err := newPlan(unguarded(pair, lock)); err == nil {
 				all = append(all, [2]string{lock, pair})
 			} else if !strings.Contains(err.Error(), "it needs") {
 				t.Errorf("%s is refused for %s without a need: %v", pair, lock, err)
@@ -157,7 +157,7 @@ func TestADeadMachineTakesItsSentinelAndItsReturnHidesNoOutage(t *testing.T) {
 // redsync retries inside one acquire, so the next holder may have asked long before its lease began.
 func TestAFastClockMeetsAFullHoldAfterALongWait(t *testing.T) {
 	o := unguarded("clock-skew", "redsync-single")
-	o.TTL, o.Work, o.Workers, o.Seed = 3*time.Second, "480ms", 4, 6
+	o.TTL, o.Work.Value, o.Workers.Value, o.Seed.Value = given(3*time.Second), "480ms", 4, 6
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected, "the clocks are skewed two holders")
 }

@@ -44,7 +44,7 @@ func TestACombinationIsNoSaferThanItsParts(t *testing.T) {
 		t.Run(x.lock+"/"+x.faults, func(t *testing.T) {
 			t.Parallel()
 			o := unguarded(x.faults, x.lock)
-			o.Workers, o.TTL = 3, 3*time.Second
+			o.Workers.Value, o.TTL = 3, given(3*time.Second)
 			c, _ := simulated(t, o, nil)
 			expect(t, c, results.ExitExpected, x.says)
 			if got := cellOf(t, c, x.faults); got != x.cell {
@@ -64,16 +64,16 @@ func TestAViolationShowsEvenIfOneFaultOfItsTrialHadNoEffect(t *testing.T) {
 }
 
 // drawCombination returns a call with two or three faults that hammer accepts.
-func drawCombination(rng *rand.Rand) Options {
+func drawCombination(rng *rand.Rand) request {
 	locks := []string{"single", "single:watchdog=true", "redsync-single", "sentinel", "sentinel:wait=1", "redlock", "redlock:hardened"}
 	for {
 		entries := catalogue.All()
 		rng.Shuffle(len(entries), func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
 		o := unguarded(strings.Join(catalogue.Names(entries[:2+rng.IntN(2)]), "+"), locks[rng.IntN(len(locks))])
-		o.TTL = []time.Duration{0, 2 * time.Second, 8 * time.Second, 30 * time.Second}[rng.IntN(4)]
-		o.Work = []string{"20ms", "200ms", "50ms-400ms"}[rng.IntN(3)]
-		o.Workers, o.Seed = 3+rng.IntN(4), rng.Int64N(1000)
-		if _, err := New(o); err == nil {
+		o.TTL = given([]time.Duration{0, 2 * time.Second, 8 * time.Second, 30 * time.Second}[rng.IntN(4)])
+		o.Work.Value = []string{"20ms", "200ms", "50ms-400ms"}[rng.IntN(3)]
+		o.Workers.Value, o.Seed.Value = 3+rng.IntN(4), rng.Int64N(1000)
+		if _, err := newPlan(o); err == nil {
 			return o
 		}
 	}
@@ -84,10 +84,10 @@ func TestDrawnCombinationsAreTestedAndHideNoHarm(t *testing.T) {
 	testtier.In(t, testtier.Main, testtier.Hammer)
 	for i := range testtier.Size(testtier.Hammer, 16, 300) {
 		o := drawCombination(rand.New(rand.NewPCG(uint64(*firstSeed), uint64(i))))
-		t.Run(fmt.Sprintf("%s %s ttl=%s work=%s workers=%d seed=%d", o.Locks[0], o.Faults[0], o.TTL, o.Work, o.Workers, o.Seed), func(t *testing.T) {
+		t.Run(fmt.Sprintf("%s %s ttl=%s work=%s workers=%d seed=%d", o.Locks.Value[0], o.Faults.Value[0], o.TTL.Value, o.Work.Value, o.Workers.Value, o.Seed.Value), func(t *testing.T) {
 			t.Parallel()
 			c, _ := simulated(t, o, nil)
-			cell, text := cellOf(t, c, o.Faults[0]), strings.Join(strings.Fields(said(t, c)), " ")
+			cell, text := cellOf(t, c, o.Faults.Value[0]), strings.Join(strings.Fields(said(t, c)), " ")
 			if cell == "untested" || c.Describe().Count(results.Unanswered) > 0 {
 				t.Fatalf("the combination is not tested:\n%s", said(t, c))
 			}
@@ -104,14 +104,14 @@ func TestDrawnCombinationsAreTestedAndHideNoHarm(t *testing.T) {
 
 // hasHarmfulPart injects the parts of a combination in tests of their own. It needs two holders with each of three seeds,
 // because any one test can miss a violation that takes luck.
-func hasHarmfulPart(t *testing.T, o Options) bool {
-	o.Faults = strings.Split(o.Faults[0], "+")
+func hasHarmfulPart(t *testing.T, o request) bool {
+	o.Faults.Value = strings.Split(o.Faults.Value[0], "+")
 	for range 3 {
 		c, _ := simulated(t, o, nil)
 		if len(c.result.Locks()[0].Trials().With(trial.Broke)) == 0 {
 			return false
 		}
-		o.Seed += 100
+		o.Seed.Value += 100
 	}
 	return true
 }

@@ -23,7 +23,7 @@ func TestNoEvidenceOfAGreenCellDrawsTwoHolders(t *testing.T) {
 	for seed := range testtier.Size(testtier.Long, 1, 10) {
 		t.Run(fmt.Sprint("seed ", seed+1), func(t *testing.T) {
 			o := options(0, "pause,late-write,holder-crash,restart,clock-jump,crash,server-pause,partition,delay", "single", "sentinel", "redlock:hardened")
-			o.Guards, o.Seed = []string{"none"}, int64(seed+1)
+			o.Guards.Value, o.Seed.Value = []string{"none"}, int64(seed+1)
 			c, dir := simulated(t, o, nil)
 			page := written(t, c, "html", dir)
 			table, _, _ := strings.Cut(page, "</table>")
@@ -61,7 +61,7 @@ func TestAFailedPageOpensWithItsBug(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(0, "pause", "single-bare-del")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, nil)
 	opening, _, _ := strings.Cut(written(t, c, "html", dir), "<table")
 	for _, part := range []string{"the bug foreign-release</h", ">a client removed another&#39;s lock</text>", " replay " + dir} {
@@ -83,7 +83,7 @@ func TestPorcupinesPictureHasEachLock(t *testing.T) {
 		"holder-crash": {},
 	} {
 		o := options(0, faults, "single", "redlock:hardened")
-		o.Guards = []string{"none"}
+		o.Guards.Value = []string{"none"}
 		c, dir := simulated(t, o, nil)
 		picture, _ := os.ReadFile(filepath.Join(dir, evidence.Picture))
 		if n := strings.Count(string(picture), `"locks at `); n != want.calls {
@@ -103,7 +103,7 @@ func TestTheEvidenceSaysWhatItsPictureShows(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(0, "pause,holder-crash,partition", "single")
-	o.Guards, o.Workers = []string{"none", "fence"}, 5
+	o.Guards.Value, o.Workers.Value = []string{"none", "fence"}, 5
 	c, dir := simulated(t, o, nil)
 	page := written(t, c, "html", dir)
 	worker := regexp.MustCompile(`\bw\d\b`)
@@ -130,7 +130,7 @@ func TestADownCellOfRedlockHasItsCause(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(0, "crash", "redlock")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, nil)
 	_, section, _ := strings.Cut(written(t, c, "html", dir), `<section id="crash-1"`)
 	section, _, _ = strings.Cut(section, "</section>")

@@ -21,7 +21,7 @@ import (
 )
 
 // tableAt simulates the table of a call without its year. It also returns the number of tries.
-func tableAt(t *testing.T, o Options, isFast bool) (r *tally.Result, tries int) {
+func tableAt(t *testing.T, o request, isFast bool) (r *tally.Result, tries int) {
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +52,7 @@ func agree(want, got tally.Cell) bool {
 }
 
 // compareWithFullPace expects each cell to agree with that of one of three seeds, which also differ among themselves.
-func compareWithFullPace(t *testing.T, o Options) (shareOfTries float64) {
+func compareWithFullPace(t *testing.T, o request) (shareOfTries float64) {
 	full, all := tableAt(t, o, false)
 	fast, tries := tableAt(t, o, true)
 	references := []*tally.Result{full}
@@ -65,7 +65,7 @@ func compareWithFullPace(t *testing.T, o Options) (shareOfTries float64) {
 					t.Errorf("%s, %s: %s with %s, and at the full pace %s with %s", l.Name, k.Name, got.Worst(), got.Longest(), want.Worst(), want.Longest())
 					break
 				}
-				o.Seed += 100
+				o.Seed.Value += 100
 				other, _ := tableAt(t, o, false)
 				references = append(references, other)
 			}
@@ -77,8 +77,8 @@ func compareWithFullPace(t *testing.T, o Options) (shareOfTries float64) {
 
 func TestFastForwardLeavesOutMostTries(t *testing.T) {
 	o := unguarded("pause,holder-crash,restart,crash", "single")
-	o.TTL, o.Work, o.Workers = 10*time.Second, "200ms", 10
-	o.Guards = Defaults().Guards
+	o.TTL, o.Work.Value, o.Workers.Value = given(10*time.Second), "200ms", 10
+	o.Guards.Value = defaults().Guards.Value
 	if share := compareWithFullPace(t, o); share > 0.2 {
 		t.Errorf("%.2f of the tries are left", share)
 	}
@@ -87,7 +87,7 @@ func TestFastForwardLeavesOutMostTries(t *testing.T) {
 func TestFastForwardShowsTheCollapseOfACrowd(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
 	o := unguarded("server-pause", "redlock:fail_fast=true:context_timeout=true:clean_up=true", "redlock:hardened")
-	o.TTL, o.Workers = 4*time.Second, 50
+	o.TTL, o.Workers.Value = given(4*time.Second), 50
 	r, _ := tableAt(t, o, true)
 	cleanUp, recipe := r.Locks()[0].Cell(catalogue.ServerPause).WorstWork(), r.Locks()[1].Cell(catalogue.ServerPause).WorstWork()
 	if cleanUp != trial.Down || recipe != trial.Held {
@@ -101,12 +101,12 @@ func TestFastForwardKeepsEachCell(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		o := unguarded("", "sentinel", "single", "redlock")
 		if seed%3 == 2 {
-			o.Locks = []string{"sentinel:hardened", "redlock:hardened"}
+			o.Locks.Value = []string{"sentinel:hardened", "redlock:hardened"}
 		}
-		o.Seed, o.TTL, o.Workers = int64(1+seed), time.Duration(3+rng.IntN(18))*time.Second, 3+rng.IntN(12)
-		o.Work, o.Rest = fmt.Sprintf("%dms", 50+rng.IntN(600)), time.Duration(50+rng.IntN(500))*time.Millisecond
-		o.DownAfter = time.Duration(rng.IntN(4)) * 5 * time.Second
-		t.Run(fmt.Sprintf("%d/ttl=%s,workers=%d,work=%s,rest=%s,down-after=%s", seed, o.TTL, o.Workers, o.Work, o.Rest, o.DownAfter), func(t *testing.T) {
+		o.Seed.Value, o.TTL, o.Workers.Value = int64(1+seed), given(time.Duration(3+rng.IntN(18))*time.Second), 3+rng.IntN(12)
+		o.Work.Value, o.Rest.Value = fmt.Sprintf("%dms", 50+rng.IntN(600)), time.Duration(50+rng.IntN(500))*time.Millisecond
+		o.DownAfter = given(time.Duration(rng.IntN(4)) * 5 * time.Second)
+		t.Run(fmt.Sprintf("%d/ttl=%s,workers=%d,work=%s,rest=%s,down-after=%s", seed, o.TTL.Value, o.Workers.Value, o.Work.Value, o.Rest.Value, o.DownAfter.Value), func(t *testing.T) {
 			compareWithFullPace(t, o)
 		})
 	}
@@ -115,7 +115,7 @@ func TestFastForwardKeepsEachCell(t *testing.T) {
 func TestOnlyOneRunOfALockHasTheWholeCrowd(t *testing.T) {
 	for workers, want := range map[int][]int{8: {8, 8, 8}, 40: {40, 5, 5}} {
 		o := options(0, "pause", "redlock")
-		o.Guards, o.TTL, o.Workers = nil, 10*time.Second, workers
+		o.Guards.Value, o.TTL, o.Workers.Value = nil, given(10*time.Second), workers
 		c := planned(t, o)
 		var got []int
 		for r := range c.scripted().rounds {
@@ -133,7 +133,7 @@ func TestAFastForwardRepeats(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	t.Parallel()
 	o := unguarded("pause,crash", "sentinel")
-	o.TTL, o.Workers = 5*time.Second, 12
+	o.TTL, o.Workers.Value = given(5*time.Second), 12
 	a, first := tableAt(t, o, true)
 	b, second := tableAt(t, o, true)
 	if first != second || a.Rows[0].Worked != b.Rows[0].Worked {
@@ -147,7 +147,7 @@ func TestFastForwardKeepsTheEstimate(t *testing.T) {
 	for _, lock := range []string{"sentinel", "sentinel:read_timeout=1s", "redlock:hardened", "single:watchdog=true"} {
 		t.Run(lock, func(t *testing.T) {
 			o := withYear(t, options(0, "", lock), only("deaths=2/year", "cuts=2/year", "hangs=2/year", "jobs=3/min")...)
-			o.TTL, o.Work = 30*time.Second, "12s"
+			o.TTL, o.Work.Value = given(30*time.Second), "12s"
 			c := planned(t, o)
 			var columns [2]year.Column
 			for i := range columns {

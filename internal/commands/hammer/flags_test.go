@@ -86,29 +86,29 @@ func drawWork(d dice, ttl time.Duration, renews bool) string {
 }
 
 // drawFlags returns the options of a seed, and the name of their lock.
-func drawFlags(seed int64) (o Options, name string) {
+func drawFlags(seed int64) (o request, name string) {
 	d := dice{rand.New(rand.NewPCG(uint64(seed), 0))}
 	name, text := drawLock(d)
 	o = options(0, "", text)
-	o.Seed = seed
-	o.TTL = d.between(time.Second, time.Minute)
-	o.Work = drawWork(d, o.TTL, strings.Contains(text, "watchdog"))
-	o.Rest = oneOf(d, 0, o.Rest, o.Rest, d.between(10*time.Millisecond, o.TTL), d.between(o.TTL/10, o.TTL))
-	o.Workers = oneOf(d, 2, 2, 3, 5, 5, 2+d.IntN(19))
-	o.Persistence = oneOf(d, "", "", "none", "snapshots", "everysec", "always")
-	o.DownAfter = oneOf(d, 0, d.between(time.Second, 30*time.Second))
+	o.Seed.Value = seed
+	o.TTL = given(d.between(time.Second, time.Minute))
+	o.Work.Value = drawWork(d, o.TTL.Value, strings.Contains(text, "watchdog"))
+	o.Rest.Value = oneOf(d, 0, o.Rest.Value, o.Rest.Value, d.between(10*time.Millisecond, o.TTL.Value), d.between(o.TTL.Value/10, o.TTL.Value))
+	o.Workers.Value = oneOf(d, 2, 2, 3, 5, 5, 2+d.IntN(19))
+	o.Persistence.Value = oneOf(d, "", "", "none", "snapshots", "everysec", "always")
+	o.DownAfter = given(oneOf(d, 0, d.between(time.Second, 30*time.Second)))
 	if d.oneIn(3) {
-		o.Workload = oneOf(d, workloads.Names()...)
+		o.Workload.Value = oneOf(d, workloads.Names()...)
 	}
 	if !d.oneIn(4) {
-		o.Guards = []string{"none"}
+		o.Guards.Value = []string{"none"}
 	}
 	if !d.oneIn(30) {
-		o.Faults = drawFaults(d, text)
+		o.Faults.Value = drawFaults(d, text)
 	}
 	if d.oneIn(4) {
-		o.Faults = []string{plan.Random.Name}
-		o.For = max(45*time.Second, 12*o.TTL)
+		o.Faults.Value = []string{plan.Random.Name}
+		o.For = given(max(45*time.Second, 12*o.TTL.Value))
 	}
 	return o, name
 }
@@ -125,20 +125,20 @@ func drawFaults(d dice, lock string) (names []string) {
 	return names
 }
 
-func commandOf(o Options) string {
+func commandOf(o request) string {
 	text := fmt.Sprintf("chaos hammer --on sim --seed %d --locks %s --ttl %s --work %s --rest %s --workers %d --workload %s --faults %s",
-		o.Seed, o.Locks[0], o.TTL, o.Work, o.Rest, o.Workers, o.Workload, strings.Join(o.Faults, ","))
-	if o.Persistence != "" {
-		text += " --persistence " + o.Persistence
+		o.Seed.Value, o.Locks.Value[0], o.TTL.Value, o.Work.Value, o.Rest.Value, o.Workers.Value, o.Workload.Value, strings.Join(o.Faults.Value, ","))
+	if o.Persistence.Value != "" {
+		text += " --persistence " + o.Persistence.Value
 	}
-	if o.DownAfter != 0 {
-		text += " --down-after " + o.DownAfter.String()
+	if o.DownAfter.Value != 0 {
+		text += " --down-after " + o.DownAfter.Value.String()
 	}
-	if o.For != 0 {
-		text += " --for " + o.For.String()
+	if o.For.Value != 0 {
+		text += " --for " + o.For.Value.String()
 	}
-	if o.Guards != nil {
-		text += " --guard " + strings.Join(o.Guards, ",")
+	if o.Guards.Value != nil {
+		text += " --guard " + strings.Join(o.Guards.Value, ",")
 	}
 	return text
 }
@@ -157,7 +157,7 @@ func TestRandomFlags(t *testing.T) {
 	})
 	for i := range int64(draws) {
 		o, name := drawFlags(*firstSeed + i)
-		t.Run(fmt.Sprint(o.Seed), func(t *testing.T) {
+		t.Run(fmt.Sprint(o.Seed.Value), func(t *testing.T) {
 			t.Parallel()
 			t.Log(commandOf(o))
 			c, dir := simulated(t, o, nil)
@@ -188,17 +188,17 @@ func TestRandomFlags(t *testing.T) {
 }
 
 // drawOrdinary returns settings as a team would type them, with all default faults.
-func drawOrdinary(seed int64) Options {
+func drawOrdinary(seed int64) request {
 	d := dice{rand.New(rand.NewPCG(uint64(seed), 1))}
 	o := options(0, "", oneOf(d, "single", "sentinel", "redlock"))
-	o.Seed, o.Guards = seed, []string{"none"}
-	o.TTL = oneOf(d, time.Second, time.Second, 2*time.Second, 5*time.Second, 10*time.Second, 30*time.Second)
-	o.Work = d.between(10*time.Millisecond, o.TTL*6/10).String()
-	o.Rest = oneOf(d, o.Rest, d.between(10*time.Millisecond, o.TTL), o.TTL)
-	o.Workers = oneOf(d, 2, 2, 3, 5, 8)
-	o.DownAfter = oneOf(d, 0, 5*time.Second, 30*time.Second)
+	o.Seed.Value, o.Guards.Value = seed, []string{"none"}
+	o.TTL = given(oneOf(d, time.Second, time.Second, 2*time.Second, 5*time.Second, 10*time.Second, 30*time.Second))
+	o.Work.Value = d.between(10*time.Millisecond, o.TTL.Value*6/10).String()
+	o.Rest.Value = oneOf(d, o.Rest.Value, d.between(10*time.Millisecond, o.TTL.Value), o.TTL.Value)
+	o.Workers.Value = oneOf(d, 2, 2, 3, 5, 8)
+	o.DownAfter = given(oneOf(d, 0, 5*time.Second, 30*time.Second))
 	if d.oneIn(3) {
-		o.Workload = oneOf(d, workloads.Names()...)
+		o.Workload.Value = oneOf(d, workloads.Names()...)
 	}
 	return o
 }
@@ -206,13 +206,13 @@ func drawOrdinary(seed int64) Options {
 func TestOrdinarySettingsGiveAResultInEveryRow(t *testing.T) {
 	testtier.In(t, testtier.Main, testtier.Hammer)
 	rareWorkers := options(0, "", "single")
-	rareWorkers.Work, rareWorkers.Rest, rareWorkers.Workers, rareWorkers.Guards = "500ms", time.Second, 2, []string{"none"}
-	all := []Options{rareWorkers}
+	rareWorkers.Work.Value, rareWorkers.Rest.Value, rareWorkers.Workers.Value, rareWorkers.Guards.Value = "500ms", time.Second, 2, []string{"none"}
+	all := []request{rareWorkers}
 	for i := range int64(testtier.Size(testtier.Hammer, 1, testtier.Hammer.Count(t, "DRAWS", 100))) {
 		all = append(all, drawOrdinary(*firstSeed+i))
 	}
 	for _, o := range all {
-		t.Run(fmt.Sprint(o.Seed), func(t *testing.T) {
+		t.Run(fmt.Sprint(o.Seed.Value), func(t *testing.T) {
 			t.Parallel()
 			if c, _ := simulated(t, o, nil); c.Describe().ExitCode != results.ExitExpected {
 				t.Errorf("%s\n%s", commandOf(o), said(t, c))

@@ -120,7 +120,7 @@ func TestProofsAreInTheOrderOfTime(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(0, "late-write,partition", "sentinel")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, nil)
 	page := written(t, c, "html", dir)
 	for _, list := range strings.Split(page, "How chaos injected the fault, and confirmed its effect:")[1:] {
@@ -184,7 +184,7 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(0, "pause,restart,crash", "single", "redlock")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, nil)
 	checkPage(t, dir)
 	page := plainWords(t, c, "html")
@@ -211,7 +211,7 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 func TestThreeLocksShareOneTableAtALongLease(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	o := options(0, "", "single", "sentinel", "redlock")
-	o.TTL, o.DownAfter, o.Workers = 8*time.Second, 10*time.Second, 3
+	o.TTL, o.DownAfter, o.Workers.Value = given(8*time.Second), given(10*time.Second), 3
 	c, _ := simulated(t, o, nil)
 	if text := written(t, c, "terminal", "DIR"); strings.Count(text, "a machine dies") != 1 {
 		t.Errorf("the table is split:\n%s", text)

@@ -24,6 +24,7 @@ import (
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -31,12 +32,27 @@ import (
 	"lockchaos/internal/testkit/testtier"
 )
 
+// defaults returns the request of a call without flags.
+func defaults() request {
+	o := request{Experiment: experiment.For(experiment.Hammer)}
+	o.Faults.Value = defaultFaults()
+	return o
+}
+
+// given returns a setting of the user, or for zero a setting that the user has left out.
+func given[T comparable](value T) experiment.Setting[T] {
+	var zero T
+	return experiment.Setting[T]{Value: value, Given: value != zero}
+}
+
+func newPlan(o request) (*Plan, error) { return New(o.Experiment, o.Caller) }
+
 // options returns the options of a short simulated call.
-func options(length time.Duration, faults string, locks ...string) Options {
-	o := Defaults()
-	o.World, o.For, o.Locks = scenario.Simulation, length, locks
+func options(length time.Duration, faults string, locks ...string) request {
+	o := defaults()
+	o.World.Value, o.For, o.Locks.Value = scenario.Simulation, given(length), locks
 	if faults != "" {
-		o.Faults = strings.Split(faults, ",")
+		o.Faults.Value = strings.Split(faults, ",")
 	}
 	return o
 }
@@ -48,8 +64,8 @@ type hammered struct {
 	result *tally.Result
 }
 
-func planOf(o Options) (*hammered, error) {
-	p, err := New(o)
+func planOf(o request) (*hammered, error) {
+	p, err := newPlan(o)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +113,7 @@ func countedRun(t *testing.T, run *results.Assessment, h *history.History) *tall
 }
 
 // call plans and runs a hammer. prepare gives the batch its world. It returns the folder, too.
-func call(t testing.TB, o Options, prepare func(*runner.Batch)) (*hammered, string) {
+func call(t testing.TB, o request, prepare func(*runner.Batch)) (*hammered, string) {
 	t.Helper()
 	c, err := planOf(o)
 	if err != nil {
@@ -117,7 +133,7 @@ func call(t testing.TB, o Options, prepare func(*runner.Batch)) (*hammered, stri
 }
 
 // simulated runs a hammer in the simulation. change may replace parts of each cluster.
-func simulated(t *testing.T, o Options, change func(*sim.Cluster, cluster.Spec) runner.Cluster) (*hammered, string) {
+func simulated(t *testing.T, o request, change func(*sim.Cluster, cluster.Spec) runner.Cluster) (*hammered, string) {
 	t.Helper()
 	return call(t, o, func(b *runner.Batch) {
 		b.World, b.Jobs, b.Around = runner.Simulated, 1, func(run func()) { vtime.Bubble(t, run) }
@@ -224,7 +240,7 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	var plain plainReads
-	c, dir := simulated(t, options(0, "", Defaults().Locks...), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
+	c, dir := simulated(t, options(0, "", defaults().Locks.Value...), func(c *sim.Cluster, spec cluster.Spec) runner.Cluster {
 		return readAtEnd{c, func() { plain.read(spec.Name, c.Direct(cluster.Resource)) }}
 	})
 	plain.check(t, c, dir)
@@ -274,7 +290,7 @@ func worstOf(c *hammered, kind string) string {
 func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
 	t.Parallel()
 	o := options(6*time.Second, "partition", "sentinel")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	var masters []int
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
 		return readAtEnd{c, func() {
@@ -295,9 +311,9 @@ func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
 func TestAHardenedServerRestartsEmptyAfterTheLease(t *testing.T) {
 	t.Parallel()
 	o := options(4*time.Second, "restart", "single:hardened", "single:persistence=always")
-	o.TTL, o.For = 3*time.Second, 12*time.Second
-	o.Seed = 2 // with some seeds, an acquire waits out the restart, and leaves its key for a further lease
-	o.Guards = []string{"none"}
+	o.TTL, o.For = given(3*time.Second), given(12*time.Second)
+	o.Seed.Value = 2 // with some seeds, an acquire waits out the restart, and leaves its key for a further lease
+	o.Guards.Value = []string{"none"}
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected, "a server restarts empty back in ", " s two holders")
 }
@@ -338,7 +354,7 @@ func (c forgetful) Record(ctx context.Context, rec *history.Recorder) error {
 func TestTwoValidLeasesWithoutAFaultFail(t *testing.T) {
 	t.Parallel()
 	o := options(3*time.Second, "none", "single")
-	o.Guards, o.Work = []string{"none"}, "900ms"
+	o.Guards.Value, o.Work.Value = []string{"none"}, "900ms"
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return forgetful{c} })
 	expect(t, c, results.ExitUnexpected, "both leases were valid 1 time", "FAILED: one Redis has the bug double-grant")
 }
@@ -347,21 +363,21 @@ func TestTwoValidLeasesWithoutAFaultFail(t *testing.T) {
 func TestAMistakeFailsUnlessItIsAccepted(t *testing.T) {
 	t.Parallel()
 	o := options(4*time.Second, "pause", "single-bare-del")
-	o.Guards, o.Work = []string{"none"}, "200ms"
+	o.Guards.Value, o.Work.Value = []string{"none"}, "200ms"
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitUnexpected, "FAILED: single-bare-del has the bug foreign-release.")
-	o.Accept = filepath.Join(t.TempDir(), "accepted.txt")
+	o.Accept.Value = filepath.Join(t.TempDir(), "accepted.txt")
 	for text, code := range map[string]int{
 		"\ufeff# known\r\nForeign-Release-in-release \r\n": results.ExitExpected, "orphan\nacquire-ignores-owner\n": results.ExitUnexpected,
 		"del-ignores-owner\ncall-never-returns\nclock-skew\n": results.ExitExpected,
 	} {
-		if err := os.WriteFile(o.Accept, []byte(text), 0o644); err != nil {
+		if err := os.WriteFile(o.Accept.Value, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		c, _ = simulated(t, o, nil)
 		expect(t, c, code, "foreign-release")
 	}
-	if err := os.WriteFile(o.Accept, []byte("orphan\nforeign-relase\n"), 0o644); err != nil {
+	if err := os.WriteFile(o.Accept.Value, []byte("orphan\nforeign-relase\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := planOf(o); err == nil || !strings.Contains(err.Error(), `accepted.txt:2: "foreign-relase" is not the name of a bug, did you mean foreign-release?`) {
@@ -380,7 +396,7 @@ func (c slowRestarts) StartNode(ctx context.Context, name string) (string, error
 func TestASlowMachineLeavesATryUntested(t *testing.T) {
 	t.Parallel()
 	o := options(3*time.Second, "restart", "single")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowRestarts{c} })
 	expect(t, c, results.ExitInconclusive, "restarts empty untested", "this machine was so slow")
 	if rates := c.Describe().Rates; len(rates) != 1 || rates[0].Faults != 0 {
@@ -429,7 +445,7 @@ func TestAnOverlapFromAStallHasItsOwnLine(t *testing.T) {
 		{"sentinel", "partition", "this machine stalled 1 time", history.Event{Kind: history.Note}},
 	} {
 		o := options(map[string]time.Duration{"pause": 4 * time.Second, "partition": 6 * time.Second}[c.fault], c.fault, c.lock)
-		o.Guards = []string{"none"}
+		o.Guards.Value = []string{"none"}
 		call, dir := simulated(t, o, nil)
 		recounted(t, call, dir, replaceFaults(c.by))
 		expect(t, call, results.ExitInconclusive, c.says) // the planned fault is missing now
@@ -441,7 +457,7 @@ func TestAServerThatGoesAwayBlamesNoLock(t *testing.T) {
 	testtier.In(t, testtier.Unit, testtier.Race)
 	t.Parallel()
 	o := options(6*time.Second, "crash", "redlock")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return staysDown{c} })
 	recounted(t, c, dir, replaceFaults(history.Event{Kind: history.Record, Node: "n1", Lock: "counter", Change: &history.Change{How: history.ChangeBlind}}))
 	expect(t, c, results.ExitHarness, "the server n1 stopped, although chaos had injected no such fault")
@@ -459,7 +475,7 @@ func (c slowStart) Record(ctx context.Context, rec *history.Recorder) error {
 func TestTheStartOfTheWorkersIsNoOutage(t *testing.T) {
 	t.Parallel()
 	o := options(5*time.Second, "none", "single")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowStart{c} })
 	if row := c.result.Rows[0]; row.Outage.Length > time.Second || row.Added == 0 || row.Worked > 4*time.Second {
 		t.Errorf("an outage of %s, and %d writes in %s", row.Outage.Length, row.Added, row.Worked)
@@ -526,7 +542,7 @@ func (staysDown) StartNode(context.Context, string) (string, error) { return "st
 func TestAStuckLockFails(t *testing.T) {
 	t.Parallel()
 	o := options(18*time.Second, "crash,clock-jump", "single")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return staysDown{c} })
 	expect(t, c, results.ExitAvailability, "a server's clock jumps two holders", "a machine dies stuck", "the lock stayed stuck: nobody could work after a dead server")
 	recounted(t, c, dir, func(h *history.History) {
@@ -540,7 +556,7 @@ func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(180*time.Second, "pause", "single")
-	o.Guards, o.Workers, o.Work = []string{"none"}, 2, "50ms-150ms"
+	o.Guards.Value, o.Workers.Value, o.Work.Value = []string{"none"}, 2, "50ms-150ms"
 	c, dir := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected)
 	row := c.result.Rows[0]
@@ -565,7 +581,7 @@ func TestOtherWorkloadsMeetEachFault(t *testing.T) {
 	t.Parallel()
 	for workload, damage := range map[string]string{"payment": "order 1 was charged 2 times", "gift-card": "the card paid for 4 purchases"} {
 		o := options(9*time.Second, "pause,late-write,restart", "single")
-		o.Workload = workload
+		o.Workload.Value = workload
 		c, _ := simulated(t, o, nil)
 		expect(t, c, results.ExitExpected, "is paused two holders a write arrives late two holders", "restarts empty two holders", "Wrong writes", "First damage:", damage, "Protect the data with")
 	}
@@ -581,8 +597,8 @@ func TestALockWithoutTokensGetsAVersion(t *testing.T) {
 }
 
 func TestAFaultThatOneLockCannotGetIsLeftOutForAll(t *testing.T) {
-	o := Defaults()
-	o.Locks = []string{"single", "nats"}
+	o := defaults()
+	o.Locks.Value = []string{"single", "nats"}
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
@@ -601,8 +617,8 @@ func TestAFaultThatOneLockCannotGetIsLeftOutForAll(t *testing.T) {
 }
 
 func TestPostgresGetsNewServersAfterEachFailover(t *testing.T) {
-	o := Defaults()
-	o.Locks = []string{"postgres"}
+	o := defaults()
+	o.Locks.Value = []string{"postgres"}
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
@@ -624,30 +640,30 @@ func TestPostgresGetsNewServersAfterEachFailover(t *testing.T) {
 }
 
 func TestWrongOptions(t *testing.T) {
-	for want, change := range map[string]func(*Options){
-		"--rest -1ms: expected 0s to the lease of 1s":              func(o *Options) { o.Rest = -time.Millisecond },
-		`--for 2s: too short for a pause. Expected at least 3.65s`: func(o *Options) { o.For = 2 * time.Second },
-		`--for -1s: expected 1s to`:                                func(o *Options) { o.For = -time.Second },
-		`--every -1s: expected`:                                    func(o *Options) { o.Every = -time.Second },
-		`--workers 1: expected 2 to 50`:                            func(o *Options) { o.Workers = 1 },
-		`--ttl 100ms: expected whole milliseconds from 500ms`:      func(o *Options) { o.TTL = 100 * time.Millisecond },
-		`--ttl 1s: etcd gives no lease below 2s`:                   func(o *Options) { o.TTL, o.Locks = time.Second, []string{"etcd"} },
-		`--work "2s-1s": expected a time such as 10ms`:             func(o *Options) { o.Work = "2s-1s" },
-		`--faults "paus"`:                                          func(o *Options) { o.Faults = []string{"paus"} },
-		`--faults pause: it is listed twice`:                       func(o *Options) { o.Faults = []string{"pause", "pause"} },
-		`--faults none cannot be combined with a fault`:            func(o *Options) { o.Faults = []string{"pause", "none"} },
-		`--guard "slots"`:                                          func(o *Options) { o.Guards = []string{"slots"} },
-		`--guard fence: it needs a fencing token, but redsync-single gives none. Use version`: func(o *Options) {
-			o.Guards, o.Locks = []string{"fence"}, []string{"redsync-single"}
+	for want, change := range map[string]func(*request){
+		"--rest -1ms: expected 0s to the lease of 1s":              func(o *request) { o.Rest.Value = -time.Millisecond },
+		`--for 2s: too short for a pause. Expected at least 3.65s`: func(o *request) { o.For = given(2 * time.Second) },
+		`--for -1s: expected 1s to`:                                func(o *request) { o.For = given(-time.Second) },
+		`--every -1s: expected`:                                    func(o *request) { o.Every.Value = -time.Second },
+		`--workers 1: expected 2 to 50`:                            func(o *request) { o.Workers.Value = 1 },
+		`--ttl 100ms: expected whole milliseconds from 500ms`:      func(o *request) { o.TTL = given(100 * time.Millisecond) },
+		`--ttl 1s: etcd gives no lease below 2s`:                   func(o *request) { o.TTL, o.Locks.Value = given(time.Second), []string{"etcd"} },
+		`--work "2s-1s": expected a time such as 10ms`:             func(o *request) { o.Work.Value = "2s-1s" },
+		`--faults "paus"`:                                          func(o *request) { o.Faults.Value = []string{"paus"} },
+		`--faults pause: it is listed twice`:                       func(o *request) { o.Faults.Value = []string{"pause", "pause"} },
+		`--faults none cannot be combined with a fault`:            func(o *request) { o.Faults.Value = []string{"pause", "none"} },
+		`--guard "slots"`:                                          func(o *request) { o.Guards.Value = []string{"slots"} },
+		`--guard fence: it needs a fencing token, but redsync-single gives none. Use version`: func(o *request) {
+			o.Guards.Value, o.Locks.Value = []string{"fence"}, []string{"redsync-single"}
 		},
-		`--faults minority-restart: it needs a lock with at least three servers`: func(o *Options) {
-			o.Faults, o.Locks = []string{"minority-restart"}, []string{"single"}
+		`--faults minority-restart: it needs a lock with at least three servers`: func(o *request) {
+			o.Faults.Value, o.Locks.Value = []string{"minority-restart"}, []string{"single"}
 		},
-		`--persistence "alway"`:                  func(o *Options) { o.Persistence = "alway" },
-		`--workload "countr"`:                    func(o *Options) { o.Workload = "countr" },
-		`the lock etcd cannot run with --on sim`: func(o *Options) { o.World, o.Locks = scenario.Simulation, []string{"etcd"} },
+		`--persistence "alway"`:                  func(o *request) { o.Persistence.Value = "alway" },
+		`--workload "countr"`:                    func(o *request) { o.Workload.Value = "countr" },
+		`the lock etcd cannot run with --on sim`: func(o *request) { o.World.Value, o.Locks.Value = scenario.Simulation, []string{"etcd"} },
 	} {
-		o := Defaults()
+		o := defaults()
 		change(&o)
 		if _, err := planOf(o); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("expected %s, got %v", want, err)
@@ -675,12 +691,12 @@ func TestRedlockWorksOnASlowMachine(t *testing.T) {
 func TestFencedIsTheFenceThatChecksReads(t *testing.T) {
 	for name, fence := range map[string]string{"counter": "fence-read", "gift-card": "fence"} {
 		o := options(0, "pause", "single")
-		o.Workload, o.Guards = name, []string{"unfenced", "fenced"}
-		if p, err := New(o); err != nil || !slices.Equal(p.guards, []string{"none", fence}) {
+		o.Workload.Value, o.Guards.Value = name, []string{"unfenced", "fenced"}
+		if p, err := newPlan(o); err != nil || !slices.Equal(p.guards, []string{"none", fence}) {
 			t.Errorf("%s: %+v, %v", name, p, err)
 		}
-		o.Guards = []string{fence, "fenced"}
-		if _, err := New(o); err == nil || !strings.Contains(err.Error(), "listed twice") {
+		o.Guards.Value = []string{fence, "fenced"}
+		if _, err := newPlan(o); err == nil || !strings.Contains(err.Error(), "listed twice") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -35,13 +35,13 @@ type lock struct {
 	skipsMinority bool
 	// hasOwnTimeouts is set if the user has chosen them. Only then does a cell say how long an outage lasts.
 	hasOwnTimeouts bool
-	isBeside       bool // see Options.Beside
+	isBeside       bool // see Caller.Beside
 	// hasSettings is set if we have added client settings to the user's lock.
 	hasSettings bool
 }
 
 // addLocks reads the locks, and gives each its name and its guards.
-func (p *Plan) addLocks(o Options) (err error) {
+func (p *Plan) addLocks(o request) (err error) {
 	if p.locks, err = o.locks(&p.settings); err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (p *Plan) addLocks(o Options) (err error) {
 	for i, l := range p.locks {
 		l.name, l.series, l.isBeside = nameOf(l), l.LastingLabel(columns), i < o.Beside
 		l.skipsMinority = l.System.Replicas > 0 && !namesMinority
-		l.hasOwnTimeouts = o.TTL != 0 || o.DownAfter != 0 || l.Theirs != nil || strings.Contains(l.Text, "down_after=")
+		l.hasOwnTimeouts = o.TTL.Given || o.DownAfter.Given || l.Theirs != nil || strings.Contains(l.Text, "down_after=")
 		if err := p.setGuards(l, l.Fenced || l.External()); err != nil { // Run finds out whether an external lock has tokens
 			return err
 		}

@@ -33,7 +33,7 @@ func TestASecondCountConfirmsTheLostUpdates(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			o := options(0, "pause,late-write,holder-crash,restart", "single")
-			o.Seed, o.Guards = seed, []string{"none", "version"}
+			o.Seed.Value, o.Guards.Value = seed, []string{"none", "version"}
 			c, dir := simulated(t, o, nil)
 			for _, row := range c.result.Rows {
 				runs, _ := filepath.Glob(filepath.Join(dir, "single.hammer", row.Guard, "t*"))

@@ -17,8 +17,8 @@ var failovers = []string{"dropped", "demoted", "silent", "two-primaries"}
 func TestEachFailoverBehindOneAddress(t *testing.T) {
 	testtier.In(t, testtier.Race)
 	testtier.Needs(t, testtier.Redis)
-	o := Defaults()
-	o.Locks, o.Faults, o.Workers = []string{"managed"}, failovers, 3
+	o := defaults()
+	o.Locks.Value, o.Faults.Value, o.Workers.Value = []string{"managed"}, failovers, 3
 	c, _, _ := onServers(t, o)
 	l := c.result.Locks()[0]
 	for _, k := range c.kinds {

@@ -21,12 +21,12 @@ import (
 // followed returns a meter of one run, and a function that adds a text to its history.
 func followed(t *testing.T, screen *strings.Builder, columns int, r round) (*meter, func(string)) {
 	o := options(0, "pause,crash", "single")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.result.Settings.Faults = o.Faults
+	c.result.Settings.Faults = o.Faults.Value
 	now := time.Now()
 	m := &meter{to: screen, columns: columns, began: now, shown: now, estimate: estimate{began: now, moved: now}}
 	m.follow(c.result, "", c.jobsOf(r), r.length, 1)
@@ -111,7 +111,7 @@ func TestALogCorrectsItsEstimate(t *testing.T) {
 func TestTheTimeLeftIncludesTheRunsWithClientSettings(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := withYear(t, options(0, "", "redis-py@5.2.1:nodes=managed"))
-		o.World = scenario.Local
+		o.World.Value = scenario.Local
 		c := planned(t, o)
 		running := c.running(t, runner.Batch{})
 		plain := []*yearLock{c.yearLockOf(c.locks[0], c.locks[0].Text)}

@@ -18,8 +18,8 @@ import (
 type night [2]*results.Result
 
 func nightOf(t *testing.T, seed int64, locks ...string) (n night) {
-	for i, o := range []Options{options(0, "", locks...), options(10*time.Minute, "random", locks...)} {
-		o.Seed = seed
+	for i, o := range []request{options(0, "", locks...), options(10*time.Minute, "random", locks...)} {
+		o.Seed.Value = seed
 		c, _ := simulated(t, o, nil)
 		n[i] = c.Describe()
 	}
@@ -98,7 +98,7 @@ func TestRegressionsMakeTheNightRed(t *testing.T) {
 func TestCompareNamesSettingsAndAllTwoHolders(t *testing.T) {
 	night := func(every time.Duration, persistence string, seed int64, twoHolders int) *results.Result {
 		o := options(time.Minute, "random", "single")
-		o.Every, o.Persistence, o.Seed = every, persistence, seed
+		o.Every.Value, o.Persistence.Value, o.Seed.Value = every, persistence, seed
 		c, err := planOf(o)
 		if err != nil {
 			t.Fatal(err)

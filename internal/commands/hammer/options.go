@@ -11,36 +11,16 @@ import (
 	"lockchaos/internal/engine/accept"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/column"
-	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/nearest"
 	"lockchaos/workloads"
 )
 
-// Options describe a hammer. Each field stands for the flag of that name. Start from Defaults.
-type Options struct {
-	Locks, Guards, Faults []string // without Guards, each lock runs alone, with a fence if it has tokens, and with a guard that needs none
-	World, Workload, Work string
-	Workers               int
-	Jobs                  int // 0 for as many runs at once as this machine can carry
-	Seed                  int64
-	// For, TTL and Every are 0 for a default that suits the locks and the faults.
-	For, TTL, Every time.Duration
-	// OurTTL replaces the default lease. Unlike TTL, it is not the choice of the user.
-	OurTTL time.Duration
-	// Rest is the time between a release and the next try of that worker. The times between other tries follow from it.
-	Rest time.Duration
-	// Persistence and DownAfter apply to each lock that does not set them. They may be zero.
-	Persistence string
-	DownAfter   time.Duration
-	Accept      string // a file, or ""
-
-	// Assume, Keys and Budget are for the year. If HasRest is set, Rest gives its rate of jobs, unless Assume has one.
-	Assume  []string
-	Keys    int // 0 for one
-	Budget  string
-	HasRest bool
+// Caller says how an experiment was called. The zero value gives a test without an annual estimate.
+type Caller struct {
+	Repeat string // the line that repeats the call
 	// Beside is the number of the first locks that only stand beside the user's own. They get no year.
 	Beside int
 	// InSuite is set for a part of a suite. It gets a year on real servers only with Assume or Budget.
@@ -48,25 +28,24 @@ type Options struct {
 	// Estimates is set if the test may have a year. On real servers, that needs Bubble to run a function in virtual time.
 	Estimates bool
 	Bubble    func(func())
-
 	// Staging is nil unless the locks are on the user's own Redis.
 	Staging *Staging
-
-	Command string // the line that repeats the hammer
 }
 
-// Defaults returns the options of a bare call.
-func Defaults() Options {
-	o := Options{
-		Locks: []string{"single", "sentinel", "redlock"}, World: scenario.Local, Workload: workloads.Default().Name,
-		Work: "50ms", Rest: 100 * time.Millisecond, Workers: 5, Seed: runner.DefaultSeed,
-	}
+// request has the arguments of New.
+type request struct {
+	experiment.Experiment
+	Caller
+}
+
+// defaultFaults returns the faults of a call that names none.
+func defaultFaults() (names []string) {
 	for _, k := range catalogue.All() {
 		if k.Default && k.Of == nil {
-			o.Faults = append(o.Faults, k.Name)
+			names = append(names, k.Name)
 		}
 	}
-	return o
+	return names
 }
 
 const (
@@ -82,17 +61,19 @@ const (
 )
 
 // settings checks the numbers. It leaves For at 0 if the user gave none.
-func (o Options) settings() (s tally.Settings, err error) {
-	s = tally.Settings{Workers: o.Workers, Workload: o.Workload, TTL: cmp.Or(o.TTL, o.OurTTL, defaultTTL), For: o.For, Every: o.Every, Seed: o.Seed}
-	s.Rest, s.Keys = o.Rest, o.Keys
-	s.Retry = retryFor(o.Rest)
+func (o request) settings() (s tally.Settings, err error) {
+	s = tally.Settings{Workers: o.Workers.Value, Workload: o.Workload.Value, TTL: cmp.Or(o.TTL.Value, defaultTTL), For: o.For.Value, Every: o.Every.Value, Seed: o.Seed.Value}
+	s.Rest, s.Keys = o.Rest.Value, o.Keys.Value
+	s.Retry = retryFor(o.Rest.Value)
 	switch {
 	case s.TTL < minTTL || s.TTL > maxTTL || s.TTL%time.Millisecond != 0:
 		return s, input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, maxTTL)
-	case o.Keys < 0 || o.Keys > maxKeys:
-		return s, input.BadValue("keys", "%d: expected 1 to %d", o.Keys, maxKeys)
-	case s.Workers < 2 || s.Workers > maxWorkers || s.Workers > scenario.MaxHosts*max(1, o.Keys):
-		nearest := min(max(2, s.Workers), maxWorkers, scenario.MaxHosts*max(1, o.Keys))
+	case o.Keys.Given && o.Keys.Value == 0:
+		return s, input.BadValue("keys", "0: expected 1 or more")
+	case o.Keys.Value < 0 || o.Keys.Value > maxKeys:
+		return s, input.BadValue("keys", "%d: expected 1 to %d", o.Keys.Value, maxKeys)
+	case s.Workers < 2 || s.Workers > maxWorkers || s.Workers > scenario.MaxHosts*max(1, o.Keys.Value):
+		nearest := min(max(2, s.Workers), maxWorkers, scenario.MaxHosts*max(1, o.Keys.Value))
 		return s, input.BadValue("workers", "%d: expected 2 to %d for each of the --keys, and at most %d. The nearest test has --workers %d", s.Workers, scenario.MaxHosts, maxWorkers, nearest)
 	case s.For != 0 && (s.For < time.Second || s.For > maxFor):
 		return s, input.BadValue("for", "%s: expected 1s to %s", s.For, maxFor)
@@ -109,16 +90,16 @@ func (o Options) settings() (s tally.Settings, err error) {
 }
 
 // narrowsFaults reports whether the user has left out one of the default faults.
-func (o Options) narrowsFaults() bool {
-	return slices.ContainsFunc(Defaults().Faults, func(name string) bool { return !slices.Contains(o.Faults, name) })
+func (o request) narrowsFaults() bool {
+	return slices.ContainsFunc(defaultFaults(), func(name string) bool { return !slices.Contains(o.Faults.Value, name) })
 }
 
 // kinds returns the staged faults.
-func (o Options) kinds() (kinds []*catalogue.Fault, err error) {
-	if slices.Equal(o.Faults, []string{noFaults}) || slices.Equal(o.Faults, []string{plan.Random.Name}) {
+func (o request) kinds() (kinds []*catalogue.Fault, err error) {
+	if slices.Equal(o.Faults.Value, []string{noFaults}) || slices.Equal(o.Faults.Value, []string{plan.Random.Name}) {
 		return nil, nil
 	}
-	for _, name := range o.Faults {
+	for _, name := range o.Faults.Value {
 		k, err := catalogue.Parse(name, plan.Random.Name, noFaults)
 		if err != nil {
 			return nil, input.BadValue("faults", "%w", err)
@@ -154,34 +135,34 @@ func namedIn(values []string) (named []*catalogue.Fault) {
 	return named
 }
 
-func (o Options) servers(s tally.Settings) column.Settings {
-	return column.Settings{TTL: s.TTL, IsOurTTL: o.TTL == 0, Persistence: o.Persistence, DownAfter: o.DownAfter, Cores: s.Cores}
+func (o request) servers(s tally.Settings) column.Settings {
+	return column.Settings{TTL: s.TTL, IsOurTTL: !o.TTL.Given, Persistence: o.Persistence.Value, DownAfter: o.DownAfter.Or(0), Cores: s.Cores}
 }
 
 // locks reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.
-func (o Options) locks(s *tally.Settings) ([]*lock, error) {
+func (o request) locks(s *tally.Settings) ([]*lock, error) {
 	servers := o.servers(*s)
 	if err := servers.Check(); err != nil {
 		return nil, err
 	}
-	all, err := parseLocks(o.Locks, servers)
+	all, err := parseLocks(o.Locks.Value, servers)
 	if err != nil {
 		return nil, err
 	}
 	for _, l := range all {
 		least := shortestLease(l)
-		if least > s.TTL && o.TTL != 0 {
-			return nil, input.BadValue("ttl", "%s: %s gives no lease below %s", o.TTL, l.Label(), least)
+		if least > s.TTL && o.TTL.Given {
+			return nil, input.BadValue("ttl", "%s: %s gives no lease below %s", o.TTL.Value, l.Label(), least)
 		}
 		s.TTL = max(s.TTL, least)
 	}
 	servers.TTL = s.TTL
-	return parseLocks(o.Locks, servers)
+	return parseLocks(o.Locks.Value, servers)
 }
 
 // accepted reads the accept file, and translates the names of explore.
-func (o Options) accepted() (findings []string, err error) {
-	names, err := accept.Read(o.Accept)
+func (o request) accepted() (findings []string, err error) {
+	names, err := accept.Read(o.Accept.Value)
 	if err != nil {
 		return nil, input.BadFlag("accept", err)
 	}

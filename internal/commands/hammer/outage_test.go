@@ -32,11 +32,11 @@ func TestARunWithoutFaultsHasNoOutage(t *testing.T) {
 	locks := []string{"single", "redlock:hardened", "redsync-single", "redlock", "sentinel", "redlock:hardened", "single:watchdog=true"}
 	eachDraw(t, 2*len(locks), func(t *testing.T, seed int64, d dice) {
 		o := unguarded(noFaults, locks[int(seed)%len(locks)])
-		o.Seed, o.Workers, o.TTL = seed, oneOf(d, 2, 5, 20, 50), d.between(time.Second, 30*time.Second)
-		o.Work = oneOf(d, d.between(20*time.Millisecond, o.TTL/2).String(), d.between(20*time.Millisecond, 100*time.Millisecond).String(), "0s-"+(2*o.TTL).String())
-		o.Rest, o.For = oneOf(d, 0, o.Rest, d.between(10*time.Millisecond, o.TTL)), 30*time.Second
+		o.Seed.Value, o.Workers.Value, o.TTL = seed, oneOf(d, 2, 5, 20, 50), given(d.between(time.Second, 30*time.Second))
+		o.Work.Value = oneOf(d, d.between(20*time.Millisecond, o.TTL.Value/2).String(), d.between(20*time.Millisecond, 100*time.Millisecond).String(), "0s-"+(2*o.TTL.Value).String())
+		o.Rest.Value, o.For = oneOf(d, 0, o.Rest.Value, d.between(10*time.Millisecond, o.TTL.Value)), given(30*time.Second)
 		if d.oneIn(2) {
-			o.Workload = oneOf(d, workloads.Names()...)
+			o.Workload.Value = oneOf(d, workloads.Names()...)
 		}
 		c, _ := simulated(t, o, nil)
 		if row := c.result.Rows[0]; row.Outage.Length > 0 || row.Acquires == 0 {
@@ -45,7 +45,7 @@ func TestARunWithoutFaultsHasNoOutage(t *testing.T) {
 	})
 }
 
-func secondsLost(t *testing.T, o Options, assume ...string) float64 {
+func secondsLost(t *testing.T, o request, assume ...string) float64 {
 	return yearAlone(t, withYear(t, o, only(assume...)...)).Columns[0].Costs[0].Without
 }
 
@@ -55,7 +55,7 @@ func TestADeadRedisCostsTheSameAtEachLoad(t *testing.T) {
 		for _, workers := range []int{5, 40} {
 			for _, jobs := range []string{"1/min", "2/s"} {
 				o := options(0, "", "single")
-				o.Seed, o.Workers = seed, workers
+				o.Seed.Value, o.Workers.Value = seed, workers
 				if got := secondsLost(t, o, "deaths="+length.String(), "jobs="+jobs); math.Abs(got-length.Seconds()) > 0.15*length.Seconds() {
 					t.Errorf("%d workers at %s: a death of %s costs %.0f s", workers, jobs, length, got)
 				}
@@ -67,7 +67,7 @@ func TestADeadRedisCostsTheSameAtEachLoad(t *testing.T) {
 func TestTheWorkerBesideTheServerHidesNoSplit(t *testing.T) {
 	eachDraw(t, 1, func(t *testing.T, seed int64, _ dice) {
 		o := options(0, "", "single")
-		o.Seed, o.Work = seed, "20ms"
+		o.Seed.Value, o.Work.Value = seed, "20ms"
 		if got := secondsLost(t, o, "splits=60s", "jobs=20/s"); got < 55 || got > 75 {
 			t.Errorf("a split of 60 s costs %.0f s", got)
 		}
@@ -77,7 +77,7 @@ func TestTheWorkerBesideTheServerHidesNoSplit(t *testing.T) {
 func TestALongerDeathNeverCostsLess(t *testing.T) {
 	eachDraw(t, 1, func(t *testing.T, seed int64, _ dice) {
 		o := options(0, "", "redlock")
-		o.Seed = seed
+		o.Seed.Value = seed
 		if short, long := secondsLost(t, o, "deaths=25s"), secondsLost(t, o, "deaths=40s"); short == 0 || long < short {
 			t.Errorf("a death of 25 s costs %.1f s, and one of 40 s costs %.1f s", short, long)
 		}
@@ -87,11 +87,11 @@ func TestALongerDeathNeverCostsLess(t *testing.T) {
 func TestAStuckFenceIsAnOutage(t *testing.T) {
 	eachDraw(t, 3, func(t *testing.T, seed int64, d dice) {
 		o := options(0, "restart", oneOf(d, "single", "single:watchdog=true"))
-		o.Seed, o.Guards, o.Workers, o.TTL = seed, []string{"fence-read"}, oneOf(d, 2, 5, 12), d.between(3*time.Second, 10*time.Second)
-		o.Work = d.between(20*time.Millisecond, o.TTL/4).String()
+		o.Seed.Value, o.Guards.Value, o.Workers.Value, o.TTL = seed, []string{"fence-read"}, oneOf(d, 2, 5, 12), given(d.between(3*time.Second, 10*time.Second))
+		o.Work.Value = d.between(20*time.Millisecond, o.TTL.Value/4).String()
 		c, _ := simulated(t, o, nil)
 		stuck := c.result.Rows[0].StuckFences()
-		if len(stuck) == 0 || stuck.Longest() < (o.TTL-outage.Grace)*3/4 { // we repair it after a lease
+		if len(stuck) == 0 || stuck.Longest() < (o.TTL.Value-outage.Grace)*3/4 { // we repair it after a lease
 			t.Errorf("%s: %+v", commandOf(o), stuck)
 		}
 	})
@@ -108,7 +108,7 @@ func TestTheOutageAgreesWithARecount(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := yearPlan{bubble: withYear(t, Options{}).Bubble}
+		p := yearPlan{bubble: withYear(t, request{}).Bubble}
 		h, err := p.play(sc, seed, nil)
 		if err != nil {
 			t.Fatal(err)

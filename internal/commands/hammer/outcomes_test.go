@@ -34,9 +34,9 @@ func TestNoCorrectLockHasAMistake(t *testing.T) {
 			for _, persistence := range []string{cluster.PersistNone, cluster.PersistEverySec, cluster.PersistAlways} {
 				seed++
 				o := options(0, "", lock)
-				o.Guards, o.Persistence, o.Seed, o.Workers, o.Work = guards, persistence, seed, 3, "150ms"
+				o.Guards.Value, o.Persistence.Value, o.Seed.Value, o.Workers.Value, o.Work.Value = guards, persistence, seed, 3, "150ms"
 				if name == "redsync-single" || name == "redislock" { // they have no tokens
-					o.Guards = slices.DeleteFunc(slices.Clone(guards), func(g string) bool { return strings.HasPrefix(g, "fence") })
+					o.Guards.Value = slices.DeleteFunc(slices.Clone(guards), func(g string) bool { return strings.HasPrefix(g, "fence") })
 				}
 				t.Run(lock+"/"+persistence, func(t *testing.T) {
 					t.Parallel()
@@ -53,12 +53,12 @@ func TestNoCorrectLockHasAMistake(t *testing.T) {
 	}
 }
 
-func withEachFaultOnce(t *testing.T, o Options) Options {
+func withEachFaultOnce(t *testing.T, o request) request {
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.For = plan.Draw(o.Seed, c.scripted().sharing(), c.times, 0).Length(1)
+	o.For = given(plan.Draw(o.Seed.Value, c.scripted().sharing(), c.times, 0).Length(1))
 	return o
 }
 
@@ -66,7 +66,7 @@ func withEachFaultOnce(t *testing.T, o Options) Options {
 func TestEachFaultMeetsAFenceThatWorks(t *testing.T) {
 	t.Parallel()
 	o := options(10*time.Second, "restart", "single")
-	o.Guards = []string{"fence-read"}
+	o.Guards.Value = []string{"fence-read"}
 	c, dir := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected, "with a fencing token 0, stuck", "raise the token counter above the last accepted token")
 	restarts, accepts := 0, false
@@ -94,7 +94,7 @@ func TestAFenceOnWritesAloneFails(t *testing.T) {
 	t.Parallel()
 	for _, fault := range []string{"pause", "late-write"} {
 		o := options(8*time.Second, fault, "single")
-		o.Guards = []string{"fence", "fence-read"}
+		o.Guards.Value = []string{"fence", "fence-read"}
 		c, _ := simulated(t, o, nil)
 		expect(t, c, results.ExitUnexpected, "Do not rely on a fencing token that only writes check", "Protect the data with a fencing token that is checked on each read and write")
 	}
@@ -103,7 +103,7 @@ func TestAFenceOnWritesAloneFails(t *testing.T) {
 func TestWaitGetsItsCreditAndItsOutage(t *testing.T) {
 	t.Parallel()
 	o := options(6*time.Second, "partition,lagging-crash", "sentinel", "sentinel:wait=2")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected, "With sentinel (wait=2), mutual exclusion held, but the work was down")
 	for _, kind := range []string{"partition", "lagging-crash"} {
@@ -161,7 +161,7 @@ func TestALockThatDoesNothingIsNoPass(t *testing.T) {
 		"accepted no write": {results.ExitInconclusive, func(string, time.Duration) *host.Reply { return refusal }},
 	} {
 		o := options(5*time.Second, "restart", "single")
-		o.Guards, o.Workers = []string{"none"}, 2
+		o.Guards.Value, o.Workers.Value = []string{"none"}, 2
 		c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster {
 			began := time.Now()
 			return idleHosts{c, func(worker string) *host.Reply { return x.instead(worker, time.Since(began)) }}
@@ -175,7 +175,7 @@ func TestAnInterruptedTestGivesNoAdvice(t *testing.T) {
 	testtier.In(t, testtier.Unit, testtier.Race)
 	t.Parallel()
 	o := options(8*time.Second, "crash", "single", "redlock")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, nil)
 	h := firstHistory(t, c, dir, "none")
 	healed := slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Fault != nil && e.Fault.Step == history.FaultHealed })
@@ -195,20 +195,20 @@ func TestAnInterruptedTestGivesNoAdvice(t *testing.T) {
 func TestCompareReportsWorkThatGotWorse(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	night := func(lock string, seed int64, change func(*Options)) *results.Result {
+	night := func(lock string, seed int64, change func(*request)) *results.Result {
 		o := options(40*time.Second, "crash", lock)
-		o.Guards, o.Seed, o.Workers = []string{"none", "fence-read"}, seed, 3
+		o.Guards.Value, o.Seed.Value, o.Workers.Value = []string{"none", "fence-read"}, seed, 3
 		change(&o)
 		c, _ := simulated(t, o, nil)
 		return c.Describe()
 	}
-	same := func(*Options) {}
+	same := func(*request) {}
 	for _, x := range []struct {
 		before, after *results.Result
 		want          string
 	}{
-		{night("single", 1, func(o *Options) { o.Persistence = "always" }), night("single", 1, same), "[single, guard fence-read: keeps working]"},
-		{night("sentinel", 1, same), night("sentinel", 1, func(o *Options) { o.DownAfter = 10 * time.Second }), "[sentinel: crash-with-settings, outage]"},
+		{night("single", 1, func(o *request) { o.Persistence.Value = "always" }), night("single", 1, same), "[single, guard fence-read: keeps working]"},
+		{night("sentinel", 1, same), night("sentinel", 1, func(o *request) { o.DownAfter = given(10 * time.Second) }), "[sentinel: crash-with-settings, outage]"},
 		{night("sentinel", 2, same), night("sentinel", 3, same), "[]"},
 	} {
 		var names []string
@@ -222,8 +222,8 @@ func TestCompareReportsWorkThatGotWorse(t *testing.T) {
 }
 
 func TestTheFirstLineSaysHowLongItTakes(t *testing.T) {
-	o := Defaults()
-	o.For = 13 * time.Minute
+	o := defaults()
+	o.For = given(13 * time.Minute)
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
@@ -240,7 +240,7 @@ func TestASeedRepeatsInTheSimulation(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := options(14*time.Second, "holder-crash,restart,crash,late-write", "sentinel")
-	o.Guards = []string{"fence-read"}
+	o.Guards.Value = []string{"fence-read"}
 	var histories []string
 	for range 2 {
 		c, dir := simulated(t, o, nil)

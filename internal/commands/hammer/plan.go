@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/workloads"
@@ -41,7 +42,7 @@ type Plan struct {
 	year     *yearPlan // nil if the test has none
 
 	machine capacity
-	jobs    int // as in Options
+	jobs    int // 0 for as many runs at once as this machine can carry
 	// named has the kinds of fault that the user has chosen.
 	named []*catalogue.Fault
 	// keepsTTL is set if no round may have a longer lease. A user's own lock may have only the one that the user has named.
@@ -59,8 +60,8 @@ type Plan struct {
 
 // mode is the way in which a test gets its faults: scripted, random, or from the user on their own Redis.
 type mode interface {
-	// plan refuses the options that the mode cannot serve, and completes the settings.
-	plan(o Options) error
+	// plan refuses the settings that the mode cannot serve, and completes the settings.
+	plan(o request) error
 	// samples asks a world for each kind of fault whether a lock can get it.
 	samples(l *lock) []sample
 	// fit leaves out the faults that the world of a batch cannot give to each lock, and sets the pace of the workers.
@@ -74,19 +75,23 @@ type mode interface {
 	play(ctx context.Context, t *test) error
 }
 
-func (o Options) mode(p *Plan) mode {
+func (o request) mode(p *Plan) mode {
 	switch {
 	case o.Staging != nil:
 		return &onUsersRedis{scripted{p}}
-	case slices.Equal(o.Faults, []string{plan.Random.Name}):
+	case slices.Equal(o.Faults.Value, []string{plan.Random.Name}):
 		return &random{Plan: p, nemeses: plan.Nemeses()}
 	}
 	return &scripted{p}
 }
 
-// New checks the options, and plans a test. Its errors are the user's.
-func New(o Options) (p *Plan, err error) {
-	p = &Plan{command: o.Command, world: o.World, machine: ofThisMachine(), jobs: o.Jobs}
+// New checks an experiment, and plans its test. Its errors are the user's.
+func New(e experiment.Experiment, c Caller) (p *Plan, err error) {
+	if e.Faults.Value == nil {
+		e.Faults.Value = defaultFaults()
+	}
+	o := request{e, c}
+	p = &Plan{command: o.Repeat, world: o.World.Value, machine: ofThisMachine(), jobs: o.Jobs.Value}
 	p.mode = o.mode(p)
 	if p.settings, err = o.settings(); err != nil {
 		return nil, err
@@ -94,20 +99,20 @@ func New(o Options) (p *Plan, err error) {
 	if err := p.setWork(o); err != nil {
 		return nil, err
 	}
-	if p.settings.Cores, o.Assume, err = year.Cores(o.Assume); err != nil {
+	if p.settings.Cores, o.Assume.Value, err = year.Cores(o.Assume.Value); err != nil {
 		return nil, err
 	}
 	p.workload, _ = workloads.Find(p.settings.Workload) // settings has checked it
 	if p.kinds, err = o.kinds(); err != nil {
 		return nil, err
 	}
-	if !slices.Equal(o.Faults, Defaults().Faults) {
-		p.named = namedIn(o.Faults)
+	if !slices.Equal(o.Faults.Value, defaultFaults()) {
+		p.named = namedIn(o.Faults.Value)
 	}
-	if err := workloads.CheckGuards(o.Guards, p.workload); err != nil {
+	if err := workloads.CheckGuards(o.Guards.Value, p.workload); err != nil {
 		return nil, err
 	}
-	for _, typed := range o.Guards {
+	for _, typed := range o.Guards.Value {
 		p.guards = append(p.guards, p.workload.Guard(typed))
 	}
 	if err := p.addLocks(o); err != nil {

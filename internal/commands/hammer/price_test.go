@@ -115,7 +115,7 @@ func TestNoClientSettingIsAdvisedWhereItIsWorse(t *testing.T) {
 func TestACellHasATimeOnlyWithTheDownAfterOfTheEstimate(t *testing.T) {
 	for downAfter, want := range map[time.Duration]bool{0: false, 5 * time.Second: true} {
 		o := withYear(t, options(0, "", "single", "sentinel"))
-		o.TTL, o.DownAfter = 30*time.Second, downAfter
+		o.TTL, o.DownAfter = given(30*time.Second), given(downAfter)
 		if c := planned(t, o); !c.setupOf(c.locks[0]).HasOwnTimeouts || c.setupOf(c.locks[1]).HasOwnTimeouts != want {
 			t.Errorf("with a down-after of %s, Sentinel must have times: %t", downAfter, want)
 		}

@@ -37,7 +37,7 @@ type random struct {
 }
 
 // plan divides the time into rounds.
-func (m *random) plan(o Options) error {
+func (m *random) plan(o request) error {
 	if err := cmp.Or(o.refuseYearFlags(), m.fitWorkers()); err != nil {
 		return err
 	}

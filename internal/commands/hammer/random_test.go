@@ -21,9 +21,9 @@ import (
 	"lockchaos/internal/testkit/testtier"
 )
 
-func randomOptions(length time.Duration, locks ...string) Options {
+func randomOptions(length time.Duration, locks ...string) request {
 	o := options(length, "random", locks...)
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	return o
 }
 
@@ -57,7 +57,7 @@ func checkEvidence(t *testing.T, c *hammered, dir string) {
 func TestRandomFaultsListCauses(t *testing.T) {
 	t.Parallel()
 	o := randomOptions(3*time.Minute, "single")
-	o.Seed = 2
+	o.Seed.Value = 2
 	c, dir := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected, "3 min of random faults", "chaos injects a fault into each machine every", "a server lost the lock", "Do not read these counts as rates for production")
 	checkEvidence(t, c, dir)
@@ -93,7 +93,7 @@ func TestRandomFaultsFindABug(t *testing.T) {
 func TestNoRandomFaultIsNoEvidence(t *testing.T) {
 	t.Parallel()
 	o := randomOptions(15*time.Second, "single")
-	o.Every = 100 * time.Hour
+	o.Every.Value = 100 * time.Hour
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitInconclusive, "no fault took effect")
 }
@@ -156,7 +156,7 @@ func TestRandomFaultsFindWhatNobodyStaged(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
 	for _, lock := range []string{"redlock:fail_fast=true:context_timeout=true", "redlock:context_timeout=true"} {
 		o := options(0, "random", lock)
-		o.TTL = 8 * time.Second
+		o.TTL = given(8 * time.Second)
 		c, _ := simulated(t, o, nil)
 		expect(t, c, results.ExitUnexpected, "a late command removed the lock", "the known bug late-release")
 		if x := c.result.Locks()[0].Example(tally.StaleMessage.Name); x == nil || x.Lost == 0 {
@@ -173,7 +173,7 @@ func TestRandomFaultsFindWhatNobodyStaged(t *testing.T) {
 func TestAFewRandomFaultsTellNothing(t *testing.T) {
 	t.Parallel()
 	o := randomOptions(time.Minute, "single")
-	o.Every = time.Minute
+	o.Every.Value = time.Minute
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitInconclusive, "too few faults to tell", "for any cause untested")
 }
@@ -197,7 +197,7 @@ func TestTheThinClientGivesTheSameRounds(t *testing.T) {
 				t.Fatal(err)
 			}
 			var thin, real strings.Builder
-			run := runner.Run{Name: j.key.String(), World: o.World, Scenario: j.scenario, Guard: j.key.Guard, Seed: int64(number)}
+			run := runner.Run{Name: j.key.String(), World: o.World.Value, Scenario: j.scenario, Guard: j.key.Guard, Seed: int64(number)}
 			bubble := func(f func()) { vtime.Bubble(t, f) }
 			err := errors.Join(run.Thin().DoIn(bubble, runner.Simulated, &thin), run.DoIn(bubble, runner.Simulated, &real))
 			if err != nil || thin.String() != real.String() {

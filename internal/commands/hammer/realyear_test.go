@@ -17,7 +17,7 @@ import (
 	"lockchaos/internal/testkit/testtier"
 )
 
-func planned(t *testing.T, o Options) *hammered {
+func planned(t *testing.T, o request) *hammered {
 	t.Helper()
 	c, err := planOf(o)
 	if err != nil {
@@ -27,11 +27,11 @@ func planned(t *testing.T, o Options) *hammered {
 }
 
 func TestWhichCallHasAYear(t *testing.T) {
-	more := strings.Join(Defaults().Faults, ",") + ",delay"
+	more := strings.Join(defaults().Faults.Value, ",") + ",delay"
 	const none, simulated, both = "none", "only in the simulation", "also on real servers"
 	for _, x := range []struct {
 		faults string
-		change func(*Options)
+		change func(*request)
 		want   string
 	}{
 		{"", nil, both},
@@ -39,16 +39,16 @@ func TestWhichCallHasAYear(t *testing.T) {
 		{"crash", nil, none},
 		{"none", nil, none},
 		{"random", nil, none},
-		{"random", func(o *Options) { o.Assume = []string{"cores=2"} }, none},
-		{"pause", func(o *Options) { o.Budget = "99%" }, both},
-		{"none", func(o *Options) { o.Assume = []string{"deaths=1h"} }, both},
-		{"none", func(o *Options) { o.Assume = []string{"cores=2"} }, both},
-		{"", func(o *Options) { o.InSuite = true }, simulated},
-		{"", func(o *Options) { o.World = scenario.Remote }, simulated},
-		{"", func(o *Options) { o.InSuite, o.Budget = true, "99%" }, both},
+		{"random", func(o *request) { o.Assume.Value = []string{"cores=2"} }, none},
+		{"pause", func(o *request) { o.Budget = given("99%") }, both},
+		{"none", func(o *request) { o.Assume.Value = []string{"deaths=1h"} }, both},
+		{"none", func(o *request) { o.Assume.Value = []string{"cores=2"} }, both},
+		{"", func(o *request) { o.InSuite = true }, simulated},
+		{"", func(o *request) { o.World.Value = scenario.Remote }, simulated},
+		{"", func(o *request) { o.InSuite, o.Budget = true, given("99%") }, both},
 	} {
 		o := withYear(t, options(0, x.faults, "single", "./my-lock"))
-		if o.World = scenario.Local; x.change != nil {
+		if o.World.Value = scenario.Local; x.change != nil {
 			x.change(&o)
 		}
 		c, got := planned(t, o), none
@@ -56,11 +56,11 @@ func TestWhichCallHasAYear(t *testing.T) {
 			got = map[bool]string{false: simulated, true: both}[c.expectedYear() > time.Minute]
 		}
 		if got != x.want {
-			t.Errorf("--faults %q, %v, %q, in a suite: %t, on %s: the year is %s, expected %s", x.faults, o.Assume, o.Budget, o.InSuite, o.World, got, x.want)
+			t.Errorf("--faults %q, %v, %q, in a suite: %t, on %s: the year is %s, expected %s", x.faults, o.Assume.Value, o.Budget.Value, o.InSuite, o.World.Value, got, x.want)
 		}
 	}
 	o := options(0, "random", "single")
-	o.Budget = "99%"
+	o.Budget = given("99%")
 	if _, err := planOf(o); err == nil || !strings.Contains(err.Error(), "--faults random or --redis has no annual estimate") {
 		t.Errorf("random faults with a budget: %v", err)
 	}
@@ -77,7 +77,7 @@ func TestTheAnnouncedTimeAllowsForAClientThatNeedsSettings(t *testing.T) {
 		{"redis-py@5.2.1:nodes=managed", "", 6 * time.Minute, 10 * time.Minute},
 	} {
 		o := withYear(t, options(0, x.faults, x.lock))
-		o.World = scenario.Local
+		o.World.Value = scenario.Local
 		if more := planned(t, o).timeForSlowClient(); more < x.least || more > x.most {
 			t.Errorf("%s, --faults %q: a slow client adds %s", x.lock, x.faults, more)
 		}
@@ -86,7 +86,7 @@ func TestTheAnnouncedTimeAllowsForAClientThatNeedsSettings(t *testing.T) {
 
 func TestRealServersGiveNoYearIfPacketsCannotBeDropped(t *testing.T) {
 	o := withYear(t, options(0, "", "single", "./my-lock"))
-	o.World = scenario.Local
+	o.World.Value = scenario.Local
 	c := planned(t, o)
 	for why, want := range map[string]bool{"": true, "no such option": false} {
 		c.system.SetNotSilent(why)
@@ -98,16 +98,16 @@ func TestRealServersGiveNoYearIfPacketsCannotBeDropped(t *testing.T) {
 }
 
 // byRealPlan plays the runs that real servers would get. The simulation stands in for them. change may be nil.
-func byRealPlan(t *testing.T, o Options, change func(*scenario.Scenario)) year.Column {
+func byRealPlan(t *testing.T, o request, change func(*scenario.Scenario)) year.Column {
 	t.Helper()
 	return byEditedHistories(t, o, change, func(*history.History) {})
 }
 
 // byEditedHistories also lets a test change the history of each run before it is measured.
-func byEditedHistories(t *testing.T, o Options, change func(*scenario.Scenario), edit func(*history.History)) year.Column {
+func byEditedHistories(t *testing.T, o request, change func(*scenario.Scenario), edit func(*history.History)) year.Column {
 	t.Helper()
 	c := planned(t, o)
-	lab, err := c.labOf(o.Locks[0])
+	lab, err := c.labOf(o.Locks.Value[0])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -214,7 +214,7 @@ func TestEachServiceHasValidRunsForItsYear(t *testing.T) {
 		"redisson@4.8.0": 6, "redisson@4.8.0:nodes=sentinel": 12, "redisson@4.8.0:nodes=cluster": 14, "nodes=5 ./my-lock": 7, "managed": 5,
 	} {
 		o := withYear(t, options(0, "", lock))
-		o.World = scenario.Local
+		o.World.Value = scenario.Local
 		c, valid := planned(t, o), 0
 		lab, err := c.labOf(lock)
 		if err != nil {
@@ -239,7 +239,7 @@ func TestRealServersAndTheSimulationAgreeOnAYear(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	o := withYear(t, options(0, "none", "single", "sentinel"), "cores=2")
 	simulated := yearAlone(t, o)
-	o.World = scenario.Local
+	o.World.Value = scenario.Local
 	c := planned(t, o)
 	batch, _ := c.Batch()
 	batch.Dir = t.TempDir()
@@ -270,7 +270,7 @@ func TestRealServersAndTheSimulationAgreeOnAYear(t *testing.T) {
 
 func TestTheTableHasAllWorkersOrRefuses(t *testing.T) {
 	o := options(0, "", "redisson@4.8.0")
-	o.World, o.Workers = scenario.Local, 5
+	o.World.Value, o.Workers.Value = scenario.Local, 5
 	c := planned(t, o)
 	c.machine = capacity{processors: 2, bytes: 16 << 30}
 	for _, x := range []struct {

@@ -41,7 +41,7 @@ func (c troubled) Record(ctx context.Context, rec *history.Recorder) error {
 }
 
 // savedRound simulates one round of this length, with at most 200 tries a second.
-func savedRound(b *testing.B, o Options, loses bool) *job {
+func savedRound(b *testing.B, o request, loses bool) *job {
 	c, err := planOf(o)
 	if err != nil {
 		b.Fatal(err)
@@ -53,11 +53,11 @@ func savedRound(b *testing.B, o Options, loses bool) *job {
 		testing.RunTests(all, []testing.InternalTest{{Name: "simulation", F: func(t *testing.T) { vtime.Bubble(t, run) }}})
 	}
 	batch.World = runner.WorldOf(func(_ context.Context, spec cluster.Spec) (troubled, error) {
-		return troubled{sim.Up(spec, sim.DefaultLatency), loses, time.Now().Add(o.For)}, nil
+		return troubled{sim.Up(spec, sim.DefaultLatency), loses, time.Now().Add(o.For.Value)}, nil
 	})
 	for r := range c.scripted().rounds {
 		jobs := c.jobsOf(r)
-		s, err := c.experiment(jobs[0].lock, r, "hammer", o.Guards...)
+		s, err := c.experiment(jobs[0].lock, r, "hammer", o.Guards.Value...)
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -121,7 +121,7 @@ func BenchmarkTenTimesTheHistory(b *testing.B) {
 			var judge, draw [2]float64
 			for i, length := range []time.Duration{30 * time.Second, 300 * time.Second} {
 				o := options(length, c.faults, c.lock)
-				o.Guards, o.Work, o.Rest = []string{c.guard}, "2ms", 0
+				o.Guards.Value, o.Work.Value, o.Rest.Value = []string{c.guard}, "2ms", 0
 				judge[i], draw[i] = timesForEvent(b, savedRound(b, o, c.loses))
 			}
 			b.ReportMetric(0, "ns/op")

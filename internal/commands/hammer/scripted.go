@@ -19,14 +19,14 @@ import (
 // scripted is the mode in which each fault strikes a holder at the worst moment that we know, one after the other.
 type scripted struct{ *Plan }
 
-func (m *scripted) plan(o Options) (err error) {
+func (m *scripted) plan(o request) (err error) {
 	if m.year, err = m.planYear(o); err != nil {
 		return err
 	}
 	return m.planRounds(o)
 }
 
-func (m *scripted) planRounds(o Options) error {
+func (m *scripted) planRounds(o request) error {
 	if err := m.dropKindsWithoutTarget(); err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func (m *scripted) planRounds(o Options) error {
 	}
 	s := &m.settings
 	s.SideBySide = m.triesSideBySide(o)
-	m.times, m.keepsTTL = timesOf(m.locks, *s), o.TTL != 0 && slices.ContainsFunc(m.locks, (*lock).isUsers)
+	m.times, m.keepsTTL = timesOf(m.locks, *s), o.TTL.Given && slices.ContainsFunc(m.locks, (*lock).isUsers)
 	m.times.WatchesApart = !m.isSideBySide() && m.workload.Size == nil && slices.ContainsFunc(m.locks, (*lock).replacesServers)
 	if m.has(catalogue.LaggingCrash) {
 		s.LaggingTTL = m.atLeast(m.times.BeyondFailover().TTL)

@@ -52,7 +52,7 @@ func (c realReadAtEnd) Close() error {
 	return c.Cluster.Close()
 }
 
-func onServers(t *testing.T, o Options) (*hammered, *plainReads, string) {
+func onServers(t *testing.T, o request) (*hammered, *plainReads, string) {
 	machine, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -86,9 +86,9 @@ func keepIfFailed(t testing.TB, dir string) {
 func TestServersTellTheLocksApart(t *testing.T) {
 	testtier.In(t, testtier.Alone, testtier.Hammer)
 	for i := range testtier.Size(testtier.Hammer, 1, testtier.Hammer.Count(t, "SEEDS", 20)) {
-		o := Defaults()
-		o.Seed = *firstSeed + int64(i)
-		t.Run(fmt.Sprint(o.Seed), func(t *testing.T) {
+		o := defaults()
+		o.Seed.Value = *firstSeed + int64(i)
+		t.Run(fmt.Sprint(o.Seed.Value), func(t *testing.T) {
 			if i%3 == 2 {
 				keepBusy(t, 4)
 			}
@@ -148,8 +148,8 @@ func keepBusy(t *testing.T, n int) {
 
 func TestServersLoseNothingWithoutFaults(t *testing.T) {
 	testtier.In(t, testtier.Hammer)
-	o := Defaults()
-	o.Faults = []string{noFaults}
+	o := defaults()
+	o.Faults.Value = []string{noFaults}
 	c, _, _ := onServers(t, o)
 	expect(t, c, results.ExitExpected, "with the lock alone 0 0 0", "mutual exclusion held")
 }

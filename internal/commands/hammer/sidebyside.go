@@ -26,9 +26,9 @@ const (
 )
 
 // triesSideBySide returns how often each fault is tried, or 0 if the faults follow each other.
-func (m *scripted) triesSideBySide(o Options) int {
+func (m *scripted) triesSideBySide(o request) int {
 	switch s := m.settings; {
-	case o.World != scenario.Local || s.TTL < longLease || s.For != 0 || s.Every != 0 || len(m.kinds) == 0:
+	case o.World.Value != scenario.Local || s.TTL < longLease || s.For != 0 || s.Every != 0 || len(m.kinds) == 0:
 		return 0
 	case o.InSuite:
 		return triesOfANight

@@ -17,7 +17,7 @@ import (
 
 func TestALongLeaseTakesMinutesOnRealServers(t *testing.T) {
 	o := options(0, "", "redisson@4.8.0", "redisson@4.8.0:nodes=sentinel")
-	o.World, o.TTL, o.Work, o.Workers, o.Keys = scenario.Local, 30*time.Second, "300ms", 40, 10_000
+	o.World.Value, o.TTL, o.Work.Value, o.Workers.Value, o.Keys = scenario.Local, given(30*time.Second), "300ms", 40, given(10_000)
 	c := planned(t, o)
 	c.machine = capacity{processors: 2, bytes: 16 << 30}
 	jobs, length := c.scripted().allJobs()
@@ -35,10 +35,10 @@ func TestALongLeaseTakesMinutesOnRealServers(t *testing.T) {
 	if len(met) != len(c.kinds) {
 		t.Errorf("the runs have %d of %d kinds", len(met), len(c.kinds))
 	}
-	for name, change := range map[string]func(*Options){
-		"a short lease":  func(o *Options) { o.TTL = 2 * time.Second },
-		"a given length": func(o *Options) { o.For = time.Hour },
-		"no fault":       func(o *Options) { o.Faults = []string{"none"} },
+	for name, change := range map[string]func(*request){
+		"a short lease":  func(o *request) { o.TTL = given(2 * time.Second) },
+		"a given length": func(o *request) { o.For = given(time.Hour) },
+		"no fault":       func(o *request) { o.Faults.Value = []string{"none"} },
 	} {
 		other := o
 		if change(&other); planned(t, other).isSideBySide() {
@@ -48,8 +48,8 @@ func TestALongLeaseTakesMinutesOnRealServers(t *testing.T) {
 }
 
 // sideBySideIn plans a call for real servers, and lets the simulation stand in for them.
-func sideBySideIn(t *testing.T, o Options) *hammered {
-	o.World, o.TTL = scenario.Local, longLease
+func sideBySideIn(t *testing.T, o request) *hammered {
+	o.World.Value, o.TTL = scenario.Local, given(longLease)
 	c, _ := call(t, o, func(b *runner.Batch) {
 		b.World, b.WorldName = runner.Simulated, scenario.Simulation
 		b.Around = func(run func()) { vtime.Bubble(t, run) }

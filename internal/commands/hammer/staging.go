@@ -35,7 +35,7 @@ const (
 // onUsersRedis is the mode in which the user causes a failover. It has only those scripted faults that hit a worker.
 type onUsersRedis struct{ scripted }
 
-func (m *onUsersRedis) plan(o Options) error {
+func (m *onUsersRedis) plan(o request) error {
 	s := &m.settings
 	m.staging = &tally.Staging{Address: o.Staging.Address, Rate: o.Staging.Rate}
 	s.For = cmp.Or(s.For, usualStaging)
@@ -45,7 +45,7 @@ func (m *onUsersRedis) plan(o Options) error {
 	if rate := m.staging.Rate; rate < 1 || rate > highestRate {
 		return input.BadValue("rate", "%d: expected 1 to %d", rate, highestRate)
 	}
-	if slices.Contains(o.Faults, plan.Random.Name) {
+	if slices.Contains(o.Faults.Value, plan.Random.Name) {
 		return input.BadValue("faults", "%s: with --redis, chaos injects no fault into the servers. To test this fault on private servers, leave out --redis", plan.Random.Name)
 	}
 	if i := slices.IndexFunc(m.kinds, func(k *catalogue.Fault) bool { return k != catalogue.Pause && k != catalogue.LateWrite }); i >= 0 {

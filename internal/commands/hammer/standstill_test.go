@@ -21,7 +21,7 @@ func TestAStandstillEndsTheCallAndKeepsItsCounts(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	t.Parallel()
 	o := randomOptions(5*time.Minute, "single")
-	o.Seed = 40
+	o.Seed.Value = 40
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +29,7 @@ func TestAStandstillEndsTheCallAndKeepsItsCounts(t *testing.T) {
 	batch, _ := c.Batch()
 	batch.Dir, batch.Around = t.TempDir(), func(run func()) { vtime.Bubble(t, run) }
 	batch.World = runner.WorldOf(func(_ context.Context, spec cluster.Spec) (*sim.Cluster, error) {
-		if spec.Seed == o.Seed+2 {
+		if spec.Seed == o.Seed.Value+2 {
 			var mu sync.Mutex
 			mu.Lock()
 			time.AfterFunc(time.Second, mu.Lock)

@@ -20,9 +20,9 @@ import (
 
 // This file tests that the table is true at other settings than ours.
 
-func unguarded(faults string, locks ...string) Options {
+func unguarded(faults string, locks ...string) request {
 	o := options(0, faults, locks...)
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	return o
 }
 
@@ -31,72 +31,72 @@ func TestTheTableAtAUsersSettings(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	for name, x := range map[string]struct {
 		faults, lock string
-		change       func(*Options)
+		change       func(*request)
 		code         int
 		says         []string
 	}{
-		"a replica's later expiry is no overwrite": {"clock-jump", "sentinel", func(o *Options) { o.Work = "0s-2s" }, 0, []string{"jumps two holders"}},
-		"a master without replicas refuses the release": {"lagging-crash", "sentinel:hardened", func(o *Options) {
-			o.TTL, o.Work, o.Workers, o.DownAfter = 2*time.Second, "0s-1s", 10, 5*time.Second
+		"a replica's later expiry is no overwrite": {"clock-jump", "sentinel", func(o *request) { o.Work.Value = "0s-2s" }, 0, []string{"jumps two holders"}},
+		"a master without replicas refuses the release": {"lagging-crash", "sentinel:hardened", func(o *request) {
+			o.TTL, o.Work.Value, o.Workers.Value, o.DownAfter = given(2*time.Second), "0s-1s", 10, given(5*time.Second)
 		}, 0, []string{"replicas lag down", "even before the master dies"}},
-		"a rest is no crawl, although the fault comes first": {"partition", "single", func(o *Options) {
-			o.Workload, o.TTL, o.Work, o.Rest, o.Workers = "payment", 4*time.Second, "100ms", time.Second, 4
+		"a rest is no crawl, although the fault comes first": {"partition", "single", func(o *request) {
+			o.Workload.Value, o.TTL, o.Work.Value, o.Rest.Value, o.Workers.Value = "payment", given(4*time.Second), "100ms", time.Second, 4
 		}, 0, []string{"network partition down"}},
-		"work beyond the lease is said": {"holder-crash", "single", func(o *Options) {
-			o.TTL, o.Work = 2*time.Second, "0s-4s"
+		"work beyond the lease is said": {"holder-crash", "single", func(o *request) {
+			o.TTL, o.Work.Value = given(2*time.Second), "0s-4s"
 		}, 0, []string{"overlaps with the next holder"}},
-		"a slow answer is service": {"delay", "single", func(o *Options) {
-			o.TTL, o.Work, o.Rest, o.Workers = 2600*time.Millisecond, "1.5s", 0, 7
+		"a slow answer is service": {"delay", "single", func(o *request) {
+			o.TTL, o.Work.Value, o.Rest.Value, o.Workers.Value = given(2600*time.Millisecond), "1.5s", 0, 7
 		}, 0, []string{"is slow ok"}},
-		"a rival slips in before the cut": {"server-pause,minority-restart,late-write", "redlock:retry_delay=20ms", func(o *Options) {
-			o.Seed, o.Workload, o.TTL, o.Work, o.Workers = 1411, "gift-card", 4500*time.Millisecond, "90ms", 4
+		"a rival slips in before the cut": {"server-pause,minority-restart,late-write", "redlock:retry_delay=20ms", func(o *request) {
+			o.Seed.Value, o.Workload.Value, o.TTL, o.Work.Value, o.Workers.Value = 1411, "gift-card", given(4500*time.Millisecond), "90ms", 4
 		}, 0, []string{"then restart two holders"}},
-		"a renewal on the old master takes nothing again": {"partition", "sentinel:watchdog=true", func(o *Options) {
-			o.Workload, o.TTL, o.Work, o.Workers = "sessions", 2*time.Second, "8s", 3
+		"a renewal on the old master takes nothing again": {"partition", "sentinel:watchdog=true", func(o *request) {
+			o.Workload.Value, o.TTL, o.Work.Value, o.Workers.Value = "sessions", given(2*time.Second), "8s", 3
 		}, 0, []string{"network partition two holders"}},
-		"a new worker knows its stream": {"holder-crash", "single", func(o *Options) { o.Workload, o.TTL = "sessions", 3*time.Second }, 0, []string{"holder dies ok"}},
-		"a resting rival asks": {"restart,clock-jump", "redlock:tries=1", func(o *Options) {
-			o.Work, o.Rest, o.Workers = "200ms", time.Second, 2
+		"a new worker knows its stream": {"holder-crash", "single", func(o *request) { o.Workload.Value, o.TTL = "sessions", given(3*time.Second) }, 0, []string{"holder dies ok"}},
+		"a resting rival asks": {"restart,clock-jump", "redlock:tries=1", func(o *request) {
+			o.Work.Value, o.Rest.Value, o.Workers.Value = "200ms", time.Second, 2
 		}, 0, []string{"restarts empty two holders *", "jumps two holders *"}},
-		"a greedy worker gives way": {"minority-clock", "redlock", func(o *Options) {
-			o.TTL, o.Work, o.Rest, o.Workers = 18*time.Second, "3.8s", 0, 2
+		"a greedy worker gives way": {"minority-clock", "redlock", func(o *request) {
+			o.TTL, o.Work.Value, o.Rest.Value, o.Workers.Value = given(18*time.Second), "3.8s", 0, 2
 		}, 0, []string{"bare majority, then clock jump two holders"}},
-		"a failover outlasts the lease":         {"crash", "sentinel:stock", func(o *Options) { o.TTL = 30 * time.Second }, 0, []string{"a machine dies down with client settings back in 3", "lease 30 s, down-after 30 s"}},
-		"the lease outlasts a failover":         {"crash", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"with client settings back in 5"}},
-		"replicas lag for a slow failover":      {"lagging-crash", "sentinel", func(o *Options) { o.DownAfter = 10 * time.Second }, 0, []string{"replicas lag two holders *", "outlasts the failover. Seen with a lease of 16 s."}},
-		"replicas lag for a long lease":         {"lagging-crash", "sentinel", func(o *Options) { o.TTL, o.Workers = time.Minute, 2 }, 0, []string{"replicas lag two holders Updates"}},
-		"a master hangs just before an acquire": {"server-pause", "sentinel", func(o *Options) { o.TTL = 3 * time.Second }, 0, []string{"a server hangs two holders Updates"}},
-		"a planned failover at a long lease":    {"planned-failover", "sentinel:stock", func(o *Options) { o.TTL, o.Workers = 8*time.Second, 2 }, 0, []string{"a planned failover two holders"}},
-		"safeguards leave no moment untested":   {"crash,server-pause,planned-failover", "sentinel:hardened", func(o *Options) { o.Workers = 2 }, 0, nil},
-		"a release on the other master is no bug": {"partition,lagging-crash", "sentinel:hardened", func(o *Options) {
-			o.TTL, o.DownAfter, o.Workers = 600*time.Millisecond, 6*time.Second, 3
+		"a failover outlasts the lease":         {"crash", "sentinel:stock", func(o *request) { o.TTL = given(30 * time.Second) }, 0, []string{"a machine dies down with client settings back in 3", "lease 30 s, down-after 30 s"}},
+		"the lease outlasts a failover":         {"crash", "sentinel:stock", func(o *request) { o.TTL, o.Workers.Value = given(time.Minute), 2 }, 0, []string{"with client settings back in 5"}},
+		"replicas lag for a slow failover":      {"lagging-crash", "sentinel", func(o *request) { o.DownAfter = given(10 * time.Second) }, 0, []string{"replicas lag two holders *", "outlasts the failover. Seen with a lease of 16 s."}},
+		"replicas lag for a long lease":         {"lagging-crash", "sentinel", func(o *request) { o.TTL, o.Workers.Value = given(time.Minute), 2 }, 0, []string{"replicas lag two holders Updates"}},
+		"a master hangs just before an acquire": {"server-pause", "sentinel", func(o *request) { o.TTL = given(3 * time.Second) }, 0, []string{"a server hangs two holders Updates"}},
+		"a planned failover at a long lease":    {"planned-failover", "sentinel:stock", func(o *request) { o.TTL, o.Workers.Value = given(8*time.Second), 2 }, 0, []string{"a planned failover two holders"}},
+		"safeguards leave no moment untested":   {"crash,server-pause,planned-failover", "sentinel:hardened", func(o *request) { o.Workers.Value = 2 }, 0, nil},
+		"a release on the other master is no bug": {"partition,lagging-crash", "sentinel:hardened", func(o *request) {
+			o.TTL, o.DownAfter, o.Workers.Value = given(600*time.Millisecond), given(6*time.Second), 3
 		}, 0, nil},
-		"a master wakes after a long down-after": {"waking-master", "sentinel", func(o *Options) { o.DownAfter = 30 * time.Second }, 0, []string{"and wakes two holders"}},
-		"a split heals in the failover of a hardened lock": {"partition", "sentinel:hardened", func(o *Options) {
-			o.TTL, o.DownAfter, o.Work, o.Workers = 5*time.Second, 6800*time.Millisecond, "100ms", 3
+		"a master wakes after a long down-after": {"waking-master", "sentinel", func(o *request) { o.DownAfter = given(30 * time.Second) }, 0, []string{"and wakes two holders"}},
+		"a split heals in the failover of a hardened lock": {"partition", "sentinel:hardened", func(o *request) {
+			o.TTL, o.DownAfter, o.Work.Value, o.Workers.Value = given(5*time.Second), given(6800*time.Millisecond), "100ms", 3
 		}, 0, []string{"network partition two holders"}},
-		"a short lease leaves time after the cut":              {"clock-jump", "redlock:hardened", func(o *Options) { o.TTL, o.Workers = 600*time.Millisecond, 3 }, 0, []string{"jumps two holders"}},
-		"a split hides no restart":                             {"partition+restart", "single", func(*Options) {}, 0, []string{"partition + restart two holders"}},
-		"a run that is given up during a job leaves no orphan": {"flush+delay", "single", func(o *Options) { o.Work = "2s" }, 2, nil},
-		"a power loss meets long work": {"power-loss", "single:persistence=everysec", func(o *Options) { o.TTL, o.Work, o.Workers = 3*time.Second, "1.8s", 2 }, 0,
+		"a short lease leaves time after the cut":              {"clock-jump", "redlock:hardened", func(o *request) { o.TTL, o.Workers.Value = given(600*time.Millisecond), 3 }, 0, []string{"jumps two holders"}},
+		"a split hides no restart":                             {"partition+restart", "single", func(*request) {}, 0, []string{"partition + restart two holders"}},
+		"a run that is given up during a job leaves no orphan": {"flush+delay", "single", func(o *request) { o.Work.Value = "2s" }, 2, nil},
+		"a power loss meets long work": {"power-loss", "single:persistence=everysec", func(o *request) { o.TTL, o.Work.Value, o.Workers.Value = given(3*time.Second), "1.8s", 2 }, 0,
 			[]string{"loses power two holders"}},
-		"a stock Redis evicts nothing":         {"evict", "single", func(*Options) {}, 0, []string{"memory is full ok *", "Redis refused writes"}},
-		"a cache evicts the lock":              {"evict", "single:maxmemory=1gb:maxmemory-policy=allkeys-lru", func(*Options) {}, 0, []string{"memory is full two holders"}},
-		"a synced write survives a power loss": {"power-loss", "single:persistence=always", func(*Options) {}, 0, []string{"loses power ok"}},
-		"an unsynced write does not":           {"power-loss", "single:persistence=everysec", func(*Options) {}, 0, []string{"loses power two holders"}},
-		"a holder that checks its lease is safe": {"early-pause,cut-off,reset,worker-clock", "single", func(*Options) {}, 0,
+		"a stock Redis evicts nothing":         {"evict", "single", func(*request) {}, 0, []string{"memory is full ok *", "Redis refused writes"}},
+		"a cache evicts the lock":              {"evict", "single:maxmemory=1gb:maxmemory-policy=allkeys-lru", func(*request) {}, 0, []string{"memory is full two holders"}},
+		"a synced write survives a power loss": {"power-loss", "single:persistence=always", func(*request) {}, 0, []string{"loses power ok"}},
+		"an unsynced write does not":           {"power-loss", "single:persistence=everysec", func(*request) {}, 0, []string{"loses power two holders"}},
+		"a holder that checks its lease is safe": {"early-pause,cut-off,reset,worker-clock", "single", func(*request) {}, 0,
 			[]string{"lease check ok the holder is partitioned ok a connection breaks ok a worker's clock jumps ok"}},
-		"a suspended holder is not":             {"suspend", "single", func(*Options) {}, 0, []string{"is suspended two holders"}},
-		"a fast clock breaks only a single key": {"clock-skew", "single", func(*Options) {}, 0, []string{"are skewed two holders"}},
-		"Redlock outvotes one fast clock":       {"clock-skew", "redlock", func(*Options) {}, 0, []string{"are skewed ok"}},
-		"the recipe survives a late command":    {"late-command", "redlock:hardened", func(*Options) {}, 0, []string{"a lock command arrives late ok"}},
-		"a late release deletes the next lock":  {"late-command", "single-bare-del", func(*Options) {}, 1, []string{"a lock command arrives late two holders"}},
-		"a split leaves one worker":             {"partition", "single", func(*Options) {}, 0, []string{"network partition down"}},
-		"redsync crawls": {"server-pause", "redlock", func(o *Options) { o.TTL, o.Work = 8*time.Second, "200ms" }, 0,
+		"a suspended holder is not":             {"suspend", "single", func(*request) {}, 0, []string{"is suspended two holders"}},
+		"a fast clock breaks only a single key": {"clock-skew", "single", func(*request) {}, 0, []string{"are skewed two holders"}},
+		"Redlock outvotes one fast clock":       {"clock-skew", "redlock", func(*request) {}, 0, []string{"are skewed ok"}},
+		"the recipe survives a late command":    {"late-command", "redlock:hardened", func(*request) {}, 0, []string{"a lock command arrives late ok"}},
+		"a late release deletes the next lock":  {"late-command", "single-bare-del", func(*request) {}, 1, []string{"a lock command arrives late two holders"}},
+		"a split leaves one worker":             {"partition", "single", func(*request) {}, 0, []string{"network partition down"}},
+		"redsync crawls": {"server-pause", "redlock", func(o *request) { o.TTL, o.Work.Value = given(8*time.Second), "200ms" }, 0,
 			[]string{"hangs down", "one worker keeps the lock for 6.8 s (--work: 0.2 s)"}},
-		"a lock that renews":        {"pause,crash", "single:watchdog=true", func(o *Options) { o.Work = "1500ms" }, 0, []string{"paused two holders", "dies down"}},
-		"no work fits into a lease": {"pause", "single", func(o *Options) { o.Work = "1500ms" }, 2, []string{"--work outlasted each lease of 1 s"}},
-		"tokens catch up by luck": {"restart", "single", func(o *Options) { o.Workload, o.Guards = "payment", []string{"fence"} }, 0,
+		"a lock that renews":        {"pause,crash", "single:watchdog=true", func(o *request) { o.Work.Value = "1500ms" }, 0, []string{"paused two holders", "dies down"}},
+		"no work fits into a lease": {"pause", "single", func(o *request) { o.Work.Value = "1500ms" }, 2, []string{"--work outlasted each lease of 1 s"}},
+		"tokens catch up by luck": {"restart", "single", func(o *request) { o.Workload.Value, o.Guards.Value = "payment", []string{"fence"} }, 0,
 			[]string{"caught up only because it was still low", "No fencing token in this test kept the data correct"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -114,7 +114,7 @@ func TestARowOfRedlockHasItsCondition(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := unguarded("restart,minority-restart", "redlock:tries=1")
-	o.Workers, o.Rest = 10, 0
+	o.Workers.Value, o.Rest.Value = 10, 0
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected, "restarts empty two holders *", "* Violated only if the holder has the lock on just three of the five servers.", "only 3 of 5 servers, a bare majority")
 	if row := c.result.Rows[0]; row.Bare == 0 || row.Bare >= row.Won {
@@ -129,7 +129,7 @@ func TestARowOfRedlockHasItsCondition(t *testing.T) {
 func TestAHoldThatEndsTooSoonIsNoEvidence(t *testing.T) {
 	t.Parallel()
 	o := unguarded("restart", "single:restart_delay=8600ms")
-	o.TTL, o.Workers = 10*time.Second, 2
+	o.TTL, o.Workers.Value = given(10*time.Second), 2
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
@@ -153,7 +153,7 @@ func (cannotRepair) StartNode(context.Context, string) (string, error) {
 func TestOurFailedRepairBlamesNoLock(t *testing.T) {
 	t.Parallel()
 	o := unguarded("crash", "single")
-	o.For = 4 * time.Second
+	o.For = given(4 * time.Second)
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return cannotRepair{c} })
 	expect(t, c, results.ExitInconclusive, "a machine dies untested", "the agent is gone")
 	if c.result.Rows[0].IsStuck() || c.result.Locks()[0].Cell(catalogue.Crash).WorstWork() != trial.Untested {
@@ -176,8 +176,8 @@ func (w oneAtATime) Reserve(ctx context.Context, _ cluster.Spec) (runner.World, 
 }
 
 func TestRunsThatWaitForServersTakeLonger(t *testing.T) {
-	o := Defaults()
-	o.Faults = []string{"pause"}
+	o := defaults()
+	o.Faults.Value = []string{"pause"}
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)

@@ -32,12 +32,12 @@ func TestTheTempoFollowsTheRest(t *testing.T) {
 		workers               int
 		added, handovers, all int // in two seconds: at least, at least, and the most tries
 	}{
-		{Defaults().Work, Defaults().Rest, 5, 25, 25, 130},
+		{defaults().Work.Value, defaults().Rest.Value, 5, 25, 25, 130},
 		{"0s", 0, 5, 200, 50, 700},
-		{"0s", Defaults().Rest, 50, 150, 150, 1100},
+		{"0s", defaults().Rest.Value, 50, 150, 150, 1100},
 	} {
 		o := options(2*time.Second, noFaults, "single")
-		o.Guards, o.Work, o.Rest, o.Workers = []string{"none"}, want.work, want.rest, want.workers
+		o.Guards.Value, o.Work.Value, o.Rest.Value, o.Workers.Value = []string{"none"}, want.work, want.rest, want.workers
 		c, _ := simulated(t, o, nil)
 		row := c.result.Rows[0]
 		if row.Added < int64(want.added) || row.Handovers < want.handovers || row.Acquires > want.all {
@@ -55,7 +55,7 @@ func TestTheTempoFollowsTheRest(t *testing.T) {
 func TestSomeWorkersTryAtOnce(t *testing.T) {
 	t.Parallel()
 	o := options(5*time.Second, noFaults, "single")
-	o.Guards = []string{"none"}
+	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, nil)
 	tries, together, last := 0, 0, time.Duration(0)
 	for _, e := range firstHistory(t, c, dir, "none").Events {
@@ -85,24 +85,24 @@ func TestOnlyAFenceGetsOurToken(t *testing.T) {
 func TestARoundFitsIntoItsHistory(t *testing.T) {
 	t.Parallel()
 	o := options(0, "crash", "single")
-	o.Guards, o.Work, o.Rest, o.TTL = []string{"none"}, "0s", 0, time.Minute
+	o.Guards.Value, o.Work.Value, o.Rest.Value, o.TTL = []string{"none"}, "0s", 0, given(time.Minute)
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, length := c.scripted().cycles()
-	if tries := o.Workers * int(length/c.spacing(mostEvents)); 16*tries > mostEvents*101/100 {
+	if tries := o.Workers.Value * int(length/c.spacing(mostEvents)); 16*tries > mostEvents*101/100 {
 		t.Errorf("a round of %s allows %d tries", length, tries)
 	}
 
-	o.Faults, o.For = []string{noFaults}, 2*time.Second
+	o.Faults.Value, o.For = []string{noFaults}, given(2*time.Second)
 	if c, err = planOf(o); err != nil {
 		t.Fatal(err)
 	}
 	c.settings.Spacing = 100 * time.Millisecond
 	batch, _ := c.Batch()
 	batch.Dir, batch.World, batch.Around = t.TempDir(), runner.Simulated, func(run func()) { vtime.Bubble(t, run) }
-	if err := c.running(t, batch).playRound(t.Context(), c.jobsOf(round{number: 1, length: o.For})); err != nil {
+	if err := c.running(t, batch).playRound(t.Context(), c.jobsOf(round{number: 1, length: o.For.Value})); err != nil {
 		t.Fatal(err)
 	}
 	c.result.Unfinished = ""
@@ -132,7 +132,7 @@ func (c outvoted) Record(ctx context.Context, rec *history.Recorder) error {
 func TestAnOutageWithoutAFaultIsShown(t *testing.T) {
 	t.Parallel()
 	o := options(6*time.Second, noFaults, "single")
-	o.Guards, o.Work = []string{"none"}, "0s"
+	o.Guards.Value, o.Work.Value = []string{"none"}, "0s"
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return outvoted{c, 1} })
 	if outage := c.result.Locks()[0].Outage(); outage < 2*time.Second {
 		t.Errorf("the longest outage is %s:\n%s", outage, said(t, c))

@@ -52,10 +52,10 @@ func isBetter(cell, verdict trial.Outcome) bool {
 func TestNoCellIsBetterThanAVerdictAndEachBugHasOne(t *testing.T) {
 	eachDraw(t, 8, func(t *testing.T, seed int64, d dice) {
 		o, _ := drawFlags(5000 + seed)
-		o.Guards, o.Workers = []string{"none"}, min(o.Workers, 5)
+		o.Guards.Value, o.Workers.Value = []string{"none"}, min(o.Workers.Value, 5)
 		if seed%4 == 0 {
-			o.Locks = []string{"single-bare-del"}
-			o.Faults = []string{"pause"}
+			o.Locks.Value = []string{"single-bare-del"}
+			o.Faults.Value = []string{"pause"}
 		}
 		t.Log(commandOf(o))
 		c, dir := simulated(t, o, nil)

@@ -58,30 +58,30 @@ func readWork(text string, ttl time.Duration) (w jobLength, err error) {
 }
 
 // setWork gives the table its work. A scripted test takes as long as its lease and its jobs, so it shortens both alike.
-func (p *Plan) setWork(o Options) (err error) {
+func (p *Plan) setWork(o request) (err error) {
 	s := &p.settings
-	if p.work, err = readWork(o.Work, o.leaseOfYear()); err != nil {
+	if p.work, err = readWork(o.Work.Value, o.leaseOfYear()); err != nil {
 		return err
 	}
 	s.LeastWork, s.MostWork = p.work.least, p.work.most
 	if _, isScripted := p.mode.(*scripted); !isScripted {
-		return refuseLongTimes(*s, o.Work)
+		return refuseLongTimes(*s, o.Work.Value)
 	}
 	share := 1.0
 	if s.TTL > longestInTable || s.MostWork > longestInTable && s.TTL > shortLease {
-		lease := min(s.TTL, max(shortLease, 3*o.DownAfter))
+		lease := min(s.TTL, max(shortLease, 3*o.DownAfter.Value))
 		share, s.TrueTTL, s.TTL, s.Rest = float64(lease)/float64(s.TTL), s.TTL, lease, min(s.Rest, lease)
 	}
-	if s.MostWork > longestInTable || p.work.distribution != nil && o.TTL == 0 {
+	if s.MostWork > longestInTable || p.work.distribution != nil && !o.TTL.Given {
 		share = min(share, float64(s.TTL)/float64(cmp.Or(s.TrueTTL, o.leaseOfYear())), mostLeases*float64(s.TTL)/float64(s.MostWork))
 	}
 	shortenWork(s, share)
 	switch {
-	case o.For != 0 || o.TTL == 0 || queueOf(*s) <= longestQueue:
-	case o.World == scenario.Simulation:
-		shortenQueue(s, o.DownAfter)
+	case o.For.Given || !o.TTL.Given || queueOf(*s) <= longestQueue:
+	case o.World.Value == scenario.Simulation:
+		shortenQueue(s, o.DownAfter.Value)
 	case s.TTL >= longLease && !o.InSuite && !o.narrowsFaults():
-		shortenRealQueue(s, o.DownAfter)
+		shortenRealQueue(s, o.DownAfter.Value)
 	}
 	return nil
 }

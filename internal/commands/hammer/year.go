@@ -45,15 +45,15 @@ const usualJobs, usualLoad = 2.0, 0.5
 const longestRest = 100 * year.Length
 
 // planYear checks the assumptions. It returns nil for a call without a year.
-func (p *Plan) planYear(o Options) (*yearPlan, error) {
+func (p *Plan) planYear(o request) (*yearPlan, error) {
 	s := p.settings
-	managed, others, err := year.UsualManaged.With(o.Assume)
+	managed, others, err := year.UsualManaged.With(o.Assume.Value)
 	if err != nil {
 		return nil, err
 	}
 	if !slices.ContainsFunc(p.locks, func(l *lock) bool { return l.System.OneAddress }) {
-		if i := slices.IndexFunc(o.Assume, func(text string) bool { return !slices.Contains(others, text) }); i >= 0 {
-			return nil, input.BadValue("assume", "%q: it needs a managed Redis, as with --nodes managed. For Sentinel, pass --down-after", o.Assume[i])
+		if i := slices.IndexFunc(o.Assume.Value, func(text string) bool { return !slices.Contains(others, text) }); i >= 0 {
+			return nil, input.BadValue("assume", "%q: it needs a managed Redis, as with --nodes managed. For Sentinel, pass --down-after", o.Assume.Value[i])
 		}
 		managed = year.Managed{}
 	}
@@ -61,18 +61,18 @@ func (p *Plan) planYear(o Options) (*yearPlan, error) {
 	if err != nil {
 		return nil, err
 	}
-	budget, err := year.ReadBudget(o.Budget)
+	budget, err := year.ReadBudget(o.Budget.Value)
 	if err != nil {
 		return nil, err
 	}
-	isAsked := o.Assume != nil || o.Keys != 0 || s.Cores != 0 || o.Budget != ""
+	isAsked := o.Assume.Value != nil || o.Keys.Given || s.Cores != 0 || o.Budget.Given
 	if o.narrowsFaults() && !isAsked {
 		return nil, nil
 	}
-	y := &yearPlan{bubble: o.Bubble, builtIn: map[likeness]*year.Column{}, isInSuite: o.InSuite, mayUseServers: isAsked || !o.InSuite && o.World != scenario.Remote}
-	y.servers = column.Settings{TTL: o.leaseOfYear(), Persistence: o.Persistence, DownAfter: cmp.Or(o.DownAfter, column.StockDownAfter), Cores: s.Cores}
+	y := &yearPlan{bubble: o.Bubble, builtIn: map[likeness]*year.Column{}, isInSuite: o.InSuite, mayUseServers: isAsked || !o.InSuite && o.World.Value != scenario.Remote}
+	y.servers = column.Settings{TTL: o.leaseOfYear(), Persistence: o.Persistence.Value, DownAfter: o.DownAfter.Or(column.StockDownAfter), Cores: s.Cores}
 	y.Year = year.Year{
-		TTL: y.servers.TTL, Workers: o.Workers, Keys: max(1, o.Keys), Cores: cmp.Or(s.Cores, locks.DefaultCores),
+		TTL: y.servers.TTL, Workers: o.Workers.Value, Keys: max(1, o.Keys.Value), Cores: cmp.Or(s.Cores, locks.DefaultCores),
 		LeastWork: p.work.least, MostWork: p.work.most, Work: p.work.distribution,
 		Managed: managed, Budget: budget, Assumed: assumed, IsUnguarded: slices.Equal(p.guards, []string{workload.None}),
 	}
@@ -82,22 +82,22 @@ func (p *Plan) planYear(o Options) (*yearPlan, error) {
 	return y, nil
 }
 
-func (o Options) leaseOfYear() time.Duration { return cmp.Or(o.TTL, column.RedsyncTTL) }
+func (o request) leaseOfYear() time.Duration { return o.TTL.Or(column.RedsyncTTL) }
 
 // setLoad takes the user's jobs in a second, or 0.
-func (p *yearPlan) setLoad(o Options, jobs float64) error {
+func (p *yearPlan) setLoad(o request, jobs float64) error {
 	work, workers := (p.LeastWork+p.MostWork).Seconds()/2, float64(p.Workers)
 	atOnce := min(workers, float64(p.Keys))
 	switch {
 	case jobs*work > workers:
-		return input.BadValue("assume", "jobs=%g/s: %d workers have time for only %.3g/s, because each job works for %s. Raise --workers", jobs, p.Workers, workers/work, o.Work)
+		return input.BadValue("assume", "jobs=%g/s: %d workers have time for only %.3g/s, because each job works for %s. Raise --workers", jobs, p.Workers, workers/work, o.Work.Value)
 	case jobs*work > atOnce:
 		return input.BadValue("assume", "jobs=%g/s: %s can serve only %.3g/s, because each job works for %s. If the jobs take different locks, give their number as --keys",
-			jobs, plural.Count(p.Keys, "lock"), atOnce/work, o.Work)
+			jobs, plural.Count(p.Keys, "lock"), atOnce/work, o.Work.Value)
 	case jobs > 0 && jobs*year.Length.Seconds() < 0.999:
 		return input.BadValue("assume", "jobs: expected at least 1/year")
-	case jobs == 0 && o.HasRest:
-		p.Rest, p.Jobs = o.Rest, min(workers/max(o.Rest.Seconds()+work, 1e-6), atOnce/work)
+	case jobs == 0 && o.Rest.Given:
+		p.Rest, p.Jobs = o.Rest.Value, min(workers/max(o.Rest.Value.Seconds()+work, 1e-6), atOnce/work)
 	default:
 		p.Jobs = cmp.Or(jobs, min(usualJobs, usualLoad*atOnce/work))
 		p.Rest = time.Duration(min(workers/p.Jobs-work, longestRest.Seconds()) * float64(time.Second))
@@ -105,15 +105,15 @@ func (p *yearPlan) setLoad(o Options, jobs float64) error {
 	return nil
 }
 
-func (o Options) refuseYearFlags() error {
+func (o request) refuseYearFlags() error {
 	const why = "a test with --faults random or --redis has no annual estimate"
 	switch {
-	case o.Assume != nil:
-		return input.BadValue("assume", "%s: %s", o.Assume[0], why)
-	case o.Keys != 0:
-		return input.BadValue("keys", "%d: %s", o.Keys, why)
-	case o.Budget != "":
-		return input.BadValue("budget", "%s: %s", o.Budget, why)
+	case o.Assume.Value != nil:
+		return input.BadValue("assume", "%s: %s", o.Assume.Value[0], why)
+	case o.Keys.Given:
+		return input.BadValue("keys", "%d: %s", o.Keys.Value, why)
+	case o.Budget.Given:
+		return input.BadValue("budget", "%s: %s", o.Budget.Value, why)
 	}
 	return nil
 }

@@ -28,13 +28,13 @@ func only(assumptions ...string) []string {
 	return assumptions
 }
 
-func withYear(t *testing.T, o Options, assume ...string) Options {
-	o.Estimates, o.Bubble, o.Assume = true, func(run func()) { vtime.Bubble(t, run) }, assume
+func withYear(t *testing.T, o request, assume ...string) request {
+	o.Estimates, o.Bubble, o.Assume.Value = true, func(run func()) { vtime.Bubble(t, run) }, assume
 	return o
 }
 
 // yearAlone measures a year without the cells.
-func yearAlone(t *testing.T, o Options) *year.Year {
+func yearAlone(t *testing.T, o request) *year.Year {
 	t.Helper()
 	c, err := planOf(o)
 	if err != nil {
@@ -67,7 +67,7 @@ func TestEachLockCanBeTheAnswer(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := withYear(t, options(0, "pause,restart", "single", "sentinel", "redlock"), only("deaths=2/year", "hangs=2/year", "zones=0.5/year")...)
-	o.Guards, o.Command = []string{"none", "version"}, "chaos hammer --assume deaths=2/year --budget '1 d' --seed 1"
+	o.Guards.Value, o.Repeat = []string{"none", "version"}, "chaos hammer --assume deaths=2/year --budget '1 d' --seed 1"
 	c, _ := simulated(t, o, nil)
 	revised := func(budget string, assume ...string) (*hammered, error) {
 		saved := &hammered{Result: &Result{Dir: "DIR"}}
@@ -135,9 +135,9 @@ func TestTheHeadingNamesWhatDiffersFromTheYear(t *testing.T) {
 // With one core, go-redis gives up a dead server within half a minute.
 func TestTheYearHasTheUsersTimeoutsOrStockOnes(t *testing.T) {
 	t.Parallel()
-	for given, want := range map[time.Duration]struct{ ttl, downAfter time.Duration }{0: {8 * time.Second, 30 * time.Second}, 5 * time.Second: {5 * time.Second, 5 * time.Second}} {
+	for downAfter, want := range map[time.Duration]struct{ ttl, downAfter time.Duration }{0: {8 * time.Second, 30 * time.Second}, 5 * time.Second: {5 * time.Second, 5 * time.Second}} {
 		o := withYear(t, options(0, "", "sentinel"), only("deaths=1/year", "cores=1")...)
-		o.TTL, o.DownAfter = given, given
+		o.TTL, o.DownAfter = given(downAfter), given(downAfter)
 		y := yearAlone(t, o)
 		if got := time.Duration(y.Columns[0].Without.Mean * float64(time.Minute)); y.TTL != want.ttl || got < want.downAfter || got > want.downAfter+35*time.Second {
 			t.Errorf("lease %s, and a dead master costs %s, expected %+v", y.TTL, got, want)
@@ -151,9 +151,9 @@ func TestOddsAndTheYearAgreeOnRestarts(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct{ work, jobs string }{{"2s", "0.1/s"}, {"5s", "0.1/s"}, {"20s", "1/min"}} {
 		o := withYear(t, options(0, "", "single"), only("crashes=2/year", "jobs="+x.jobs)...)
-		o.Work, o.TTL, o.Workers = x.work, 30*time.Second, 8
+		o.Work.Value, o.TTL, o.Workers.Value = x.work, given(30*time.Second), 8
 		got := yearAlone(t, o).Columns[0].TwoHolders
-		want := restartsByOdds(t, odds.Input{Lock: "single", TTL: o.TTL, Work: x.work, Rate: x.jobs, Workers: o.Workers, Restarts: "2/year", Downtime: 100 * time.Millisecond})
+		want := restartsByOdds(t, odds.Input{Lock: "single", TTL: o.TTL.Value, Work: x.work, Rate: x.jobs, Workers: o.Workers.Value, Restarts: "2/year", Downtime: 100 * time.Millisecond})
 		t.Logf("work %s, %s: the year has %.3f (%.3f to %.3f), odds %.3f", x.work, x.jobs, got.Mean, got.Low, got.High, want)
 		if got.Low == 0 || want < got.Low || want > got.High {
 			t.Error("they disagree")
@@ -175,7 +175,7 @@ func TestAnInconclusiveTestGivesNoAdvice(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := withYear(t, options(0, "restart", "redlock"), only("deaths=1/year")...)
-	o.Work, o.Guards, o.InSuite = "2s", []string{"none"}, true // a suite keeps jobs that outlast the lease
+	o.Work.Value, o.Guards.Value, o.InSuite = "2s", []string{"none"}, true // a suite keeps jobs that outlast the lease
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitInconclusive, "with client settings", "so it gives no advice")
 	for _, format := range []string{"json", "terminal", "markdown", "html"} {
@@ -191,7 +191,7 @@ func TestTheChoiceFlipsNearThePrintedLength(t *testing.T) {
 	t.Parallel()
 	with := func(length time.Duration) *year.Year {
 		o := withYear(t, options(0, "", "sentinel"), only("splits=8/year,"+length.String())...)
-		o.Budget = "3m"
+		o.Budget = given("3m")
 		return yearAlone(t, o)
 	}
 	y := with(time.Minute)
@@ -213,7 +213,7 @@ func TestAFleetWithManyKeysHasAYear(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	for workers, jobs := range map[int]string{300: "jobs=50/s", 10_000: "jobs=2/s"} {
 		o := withYear(t, options(0, "", "single"), jobs)
-		o.Workers, o.Keys = workers, 1000
+		o.Workers.Value, o.Keys = workers, given(1000)
 		y := yearAlone(t, o)
 		if col := y.Columns[0]; y.Workers != workers || col.Unmeasured != "" || col.Without.Mean < 80 || col.Without.Mean > 105 {
 			t.Errorf("%d workers: %.0f minutes %s", y.Workers, col.Without.Mean, col.Unmeasured)
@@ -227,7 +227,7 @@ func TestTheLoadMustFitTheKeysAndTheWorkers(t *testing.T) {
 		says          string
 	}{{40, 0, "give their number as --keys"}, {40, 5, "5 locks can serve only 16.7/s"}, {5, 100, "Raise --workers"}, {40, -1, "expected 1 to"}, {40, 10_000, ""}} {
 		o := withYear(t, options(0, "", "single"), "jobs=20/s")
-		o.Work, o.Workers, o.Keys = "300ms", x.workers, x.keys
+		o.Work.Value, o.Workers.Value, o.Keys = "300ms", x.workers, given(x.keys)
 		c, err := planOf(o)
 		if x.says == "" && (err != nil || c.year.Jobs != 20 || c.year.Workers != 40) || x.says != "" && (err == nil || !strings.Contains(err.Error(), x.says)) {
 			t.Errorf("%+v: %v", x, err)
@@ -241,7 +241,7 @@ func TestWithoutAGuardTwoHoldersDecide(t *testing.T) {
 	t.Parallel()
 	for guard, take := range map[string]string{"version": "one Redis", "none": "Redlock (5)"} {
 		o := withYear(t, options(0, "", "single", "redlock"), only("crashes=2/year", "jobs=0.2/s")...)
-		o.Work, o.TTL, o.Guards = "2s", 30*time.Second, []string{guard}
+		o.Work.Value, o.TTL, o.Guards.Value = "2s", given(30*time.Second), []string{guard}
 		if y := yearAlone(t, o); y.Take != take {
 			t.Errorf("with the guard %s, take %q: %+v and %+v", guard, y.Take, y.Columns[0].TwoHolders, y.Columns[1].TwoHolders)
 		}

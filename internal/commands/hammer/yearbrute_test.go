@@ -207,8 +207,8 @@ func (s bruteSetting) onKeys(sc *scenario.Scenario, try int) runner.Pilot {
 func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...string) (fewestBroken float64) {
 	seconds := func(n float64) time.Duration { return time.Duration(n * float64(time.Second)) }
 	o := withYear(t, options(0, "", l.text), assume...)
-	o.TTL, o.DownAfter, o.Workers, o.Work, o.Rest, o.HasRest = seconds(s.ttl), seconds(s.downAfter), s.workers, seconds(s.work).String(), seconds(s.rest), true
-	o.Keys = s.keys
+	o.TTL, o.DownAfter, o.Workers.Value, o.Work.Value, o.Rest.Value, o.Rest.Given = given(seconds(s.ttl)), given(seconds(s.downAfter)), s.workers, seconds(s.work).String(), seconds(s.rest), true
+	o.Keys = given(s.keys)
 	y, p := yearAlone(t, o), yearPlan{bubble: o.Bubble}
 	var minutes, backOff, broken, below, above float64
 	for _, a := range slices.DeleteFunc(slices.Clone(y.Assumed), func(a year.Assumption) bool { return a.Rate == 0 }) {

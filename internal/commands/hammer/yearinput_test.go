@@ -32,7 +32,7 @@ func TestTheTableShortensALongLeaseAndLongJobs(t *testing.T) {
 		{0, time.Second, 250 * time.Millisecond, "exponential,mean=2s"},
 	} {
 		o := withYear(t, options(0, "", "single"), "jobs=1/month")
-		o.TTL, o.Work = x.ttl, x.work
+		o.TTL, o.Work.Value = given(x.ttl), x.work
 		c := planned(t, o)
 		if s := c.settings; s.TTL != x.inTable || s.MostWork != x.workInTable || c.year.TTL != o.leaseOfYear() || c.year.MostWork < s.MostWork {
 			t.Errorf("%+v: the table has %s and %s, the estimate %s and %s", x, s.TTL, s.MostWork, c.year.TTL, c.year.MostWork)
@@ -52,9 +52,9 @@ func TestATableOnRealServersDoesNotGrowWithTheJobs(t *testing.T) {
 		{30 * time.Second, 10 * time.Second, 15 * time.Second, "20m", 3},
 	} {
 		o := withYear(t, options(0, "", "redisson@4.8.0"), "jobs=1/day")
-		o.World, o.TTL, o.Work, o.Workers = scenario.Local, x.ttl, x.work, 10
+		o.World.Value, o.TTL, o.Work.Value, o.Workers.Value = scenario.Local, given(x.ttl), x.work, 10
 		c := planned(t, o)
-		if s := c.settings; s.TTL != x.inTable || s.MostWork != x.workInTable || s.Workers != x.workers || c.year.Workers != o.Workers {
+		if s := c.settings; s.TTL != x.inTable || s.MostWork != x.workInTable || s.Workers != x.workers || c.year.Workers != o.Workers.Value {
 			t.Errorf("%+v: the table has %s, %s and %d workers, the estimate %d", x, s.TTL, s.MostWork, s.Workers, c.year.Workers)
 		}
 		if _, length := c.scripted().allJobs(); length < 3*queueOf(c.settings) {
@@ -64,15 +64,15 @@ func TestATableOnRealServersDoesNotGrowWithTheJobs(t *testing.T) {
 }
 
 func TestWrongInputOfTheEstimate(t *testing.T) {
-	for want, change := range map[string]func(*Options){
-		"with --faults random or --redis, expected at most 1m": func(o *Options) { o.TTL, o.Faults = time.Hour, []string{"random"} },
-		"The nearest test has --workers 50":                    func(o *Options) { o.Workers = 200 },
-		`--work "p50=2s,p99=1s"`:                               func(o *Options) { o.Work = "p50=2s,p99=1s" },
-		`--work "missing.txt"`:                                 func(o *Options) { o.Work = "missing.txt" },
-		"expected a rate and a length":                         func(o *Options) { o.Assume = []string{"pauses=p50=1s,p99=5s"} },
-		"it needs a managed Redis":                             func(o *Options) { o.Assume = []string{"failover=10s"} },
-		"lag is given twice":                                   func(o *Options) { o.Assume = []string{"lag=1s", "lag=2s"} },
-		"expected a time from 1ms to 5m":                       func(o *Options) { o.Assume = []string{"maintenance=1h"} },
+	for want, change := range map[string]func(*request){
+		"with --faults random or --redis, expected at most 1m": func(o *request) { o.TTL, o.Faults.Value = given(time.Hour), []string{"random"} },
+		"The nearest test has --workers 50":                    func(o *request) { o.Workers.Value = 200 },
+		`--work "p50=2s,p99=1s"`:                               func(o *request) { o.Work.Value = "p50=2s,p99=1s" },
+		`--work "missing.txt"`:                                 func(o *request) { o.Work.Value = "missing.txt" },
+		"expected a rate and a length":                         func(o *request) { o.Assume.Value = []string{"pauses=p50=1s,p99=5s"} },
+		"it needs a managed Redis":                             func(o *request) { o.Assume.Value = []string{"failover=10s"} },
+		"lag is given twice":                                   func(o *request) { o.Assume.Value = []string{"lag=1s", "lag=2s"} },
+		"expected a time from 1ms to 5m":                       func(o *request) { o.Assume.Value = []string{"maintenance=1h"} },
 	} {
 		o := withYear(t, options(0, "", "single"))
 		change(&o)
@@ -92,7 +92,7 @@ func TestOddsAndTheEstimateGiveTheSameNumber(t *testing.T) {
 	}
 	want := 365 * q.Study(func(odds.Odds) {}).Answer().Rows[0].Day.Value
 	o := withYear(t, options(0, "", "single"), only("jobs="+in.Rate, "pauses="+in.Pauses)...)
-	o.TTL, o.Work, o.Workers, o.Keys = in.TTL, in.Work, in.Workers, in.Keys
+	o.TTL, o.Work.Value, o.Workers.Value, o.Keys = given(in.TTL), in.Work, in.Workers, given(in.Keys)
 	y := &planned(t, o).year.Year
 	y.Columns = []year.Column{{Name: "one"}}
 	if err := y.Decide(); err != nil {
@@ -106,8 +106,8 @@ func TestOddsAndTheEstimateGiveTheSameNumber(t *testing.T) {
 func TestASavedEstimateOpensNoFile(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	o := withYear(t, options(0, "", "single"), only("jobs=1/min")...)
-	o.Work = filepath.Join(t.TempDir(), "jobs.txt")
-	if err := os.WriteFile(o.Work, []byte(strings.Repeat("1s\n2s\n3s\n1.5s\n9s\n", 20)), 0o600); err != nil {
+	o.Work.Value = filepath.Join(t.TempDir(), "jobs.txt")
+	if err := os.WriteFile(o.Work.Value, []byte(strings.Repeat("1s\n2s\n3s\n1.5s\n9s\n", 20)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	y := &planned(t, o).year.Year
@@ -127,7 +127,7 @@ func TestEveryJobOverrunsItsLease(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
 	o := withYear(t, options(0, "restart", "single"), only("deaths=1/year", "jobs=1/h")...)
-	o.TTL, o.Work, o.Guards = 2*time.Second, "3s", []string{"none"}
+	o.TTL, o.Work.Value, o.Guards.Value = given(2*time.Second), "3s", []string{"none"}
 	c, _ := simulated(t, o, nil)
 	expect(t, c, results.ExitExpected, "Every job overruns its lease.", "A lease of 4 s", "A watchdog", "delayed jobs", "Jobs arrive at random and wait for the lock.",
 		"no worker would write", "a server restarts empty two holders")
@@ -145,7 +145,7 @@ func TestTheTableKeepsLongJobsUnlessTheEstimateCountsTheirOverruns(t *testing.T)
 		"a nightly run stays inconclusive": {"single", true, results.ExitInconclusive},
 	} {
 		o := withYear(t, options(0, "restart", x.lock), only("deaths=1/year", "jobs=1/h")...)
-		o.TTL, o.Work, o.Guards, o.InSuite = 2*time.Second, "3s", []string{"none"}, x.inSuite
+		o.TTL, o.Work.Value, o.Guards.Value, o.InSuite = given(2*time.Second), "3s", []string{"none"}, x.inSuite
 		c, _ := simulated(t, o, nil)
 		if work, code := c.result.Settings.MostWork, c.Describe().ExitCode; work != 3*time.Second || code != x.code {
 			t.Errorf("%s: jobs of %s and exit code %d, expected 3s and %d", name, work, code, x.code)
@@ -169,11 +169,11 @@ func TestAShortLeaseOnRealServersGivesTheCostOfALongOne(t *testing.T) {
 	t.Parallel()
 	for _, fault := range []string{"deaths=20/year", "hangs=40/year"} {
 		o := withYear(t, options(0, "none", "single"), only(fault, "jobs=8/min")...)
-		o.TTL, o.Work, o.Workers, o.Keys = 5*time.Minute, "90s", 24, 800
+		o.TTL, o.Work.Value, o.Workers.Value, o.Keys = given(5*time.Minute), "90s", 24, given(800)
 		want := yearAlone(t, o).Columns[0]
 		c := planned(t, o)
 		c.year.servers.TTL = time.Minute
-		columns, err := column.Parse(o.Locks, c.year.servers)
+		columns, err := column.Parse(o.Locks.Value, c.year.servers)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -181,7 +181,7 @@ func TestAShortLeaseOnRealServersGivesTheCostOfALongOne(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		lab.TrueTTL = o.TTL
+		lab.TrueTTL = o.TTL.Value
 		got := played(t, c, lab.PlanReal(c.year.Assumed), 1)
 		t.Logf("%s: %.1f minutes, and with the true values %.1f (%.1f to %.1f)", fault, got.Without.Mean, want.Without.Mean, leastMinutes(want), want.MostMinutes())
 		if got.Shortened == nil || got.Without.Mean < 0.75*leastMinutes(want) || got.Without.Mean > 1.25*want.MostMinutes() {
@@ -220,7 +220,7 @@ func TestARunShowsWhetherALockHasAWatchdog(t *testing.T) {
 func TestALibraryGetsTheViolationsOfItsServers(t *testing.T) {
 	for nodes, want := range map[string]string{"1": "single", "sentinel": "sentinel", "cluster": ""} {
 		o := withYear(t, options(0, "", "redisson@4.8.0:nodes="+nodes))
-		o.World, o.TTL = scenario.Local, time.Hour
+		o.World.Value, o.TTL = scenario.Local, given(time.Hour)
 		c := planned(t, o)
 		x := c.yearLockOf(c.locks[0], c.locks[0].Text)
 		x.Renews = true
@@ -228,7 +228,7 @@ func TestALibraryGetsTheViolationsOfItsServers(t *testing.T) {
 		if err != nil || (lab == nil) != (want == "") || x.lab.Scenario.Lock.TTL.D() != time.Minute {
 			t.Fatalf("%s: %v, with a lease of %s on real servers", nodes, err, x.lab.Scenario.Lock.TTL)
 		}
-		if lab != nil && (lab.Lock.Text != want || !lab.Scenario.RunsOn(scenario.Simulation) || !lab.Scenario.Lock.Watchdog || lab.Scenario.Lock.TTL.D() != o.TTL) {
+		if lab != nil && (lab.Lock.Text != want || !lab.Scenario.RunsOn(scenario.Simulation) || !lab.Scenario.Lock.Watchdog || lab.Scenario.Lock.TTL.D() != o.TTL.Value) {
 			t.Errorf("%s: %+v", nodes, lab.Scenario.Lock)
 		}
 	}
@@ -236,7 +236,7 @@ func TestALibraryGetsTheViolationsOfItsServers(t *testing.T) {
 
 func TestALibraryThatFindsTheNewMasterGetsNoViolationsOfOneThatWaits(t *testing.T) {
 	o := withYear(t, options(0, "", "redisson@4.8.0:nodes=sentinel"))
-	o.World = scenario.Local
+	o.World.Value = scenario.Local
 	c := planned(t, o)
 	for slope, want := range map[float64]string{0: "sentinel:read_timeout=1s:max_retries=-1", 0.1: "sentinel"} {
 		x := c.yearLockOf(c.locks[0], c.locks[0].Text)
@@ -249,10 +249,10 @@ func TestALibraryThatFindsTheNewMasterGetsNoViolationsOfOneThatWaits(t *testing.
 
 func TestAManagedRedisGetsASettingAgainstEachFailover(t *testing.T) {
 	o := withYear(t, options(0, "", "redis-py@5.2.1:nodes=managed"), "failover=2m")
-	o.World, o.TTL = scenario.Local, 5*time.Minute
+	o.World.Value, o.TTL = scenario.Local, given(5*time.Minute)
 	c := planned(t, o)
 	x := c.yearLockOf(c.locks[0], c.locks[0].Text)
-	if lease := x.lab.Scenario.Lock.TTL.D(); x.Unmeasured != "" || lease <= 2*time.Minute || lease >= o.TTL {
+	if lease := x.lab.Scenario.Lock.TTL.D(); x.Unmeasured != "" || lease <= 2*time.Minute || lease >= o.TTL.Value {
 		t.Fatalf("a lease of %s: %s", lease, x.Unmeasured)
 	}
 	x.IsManaged, x.Costs = true, []year.Cost{{Fault: year.Death.Name, Times: 2, IsEndless: true}, {Fault: year.Upgrade.Name, Times: 2, IsEndless: true}}

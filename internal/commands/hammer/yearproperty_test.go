@@ -18,7 +18,7 @@ import (
 
 // randomSetting has one lock and one kind of fault, so that no other cost hides an error.
 type randomSetting struct {
-	Options
+	request
 	fault string
 	jobs  float64
 	rng   *rand.Rand
@@ -38,7 +38,7 @@ func (s randomSetting) assumption() string {
 
 func drawSetting(t *testing.T, seed int) randomSetting {
 	s := randomSetting{rng: rand.New(rand.NewPCG(uint64(seed), 142))}
-	s.Options = withYear(t, options(0, "", []string{"single", "sentinel", "single", "redlock:nodes=3"}[seed%4]))
+	s.request = withYear(t, options(0, "", []string{"single", "sentinel", "single", "redlock:nodes=3"}[seed%4]))
 	s.fault = []*year.Fault{year.Hang, year.Death, year.Cut, year.Crash, year.Split}[seed%5].Name
 	s.TTL, s.DownAfter = s.time(2*time.Second, time.Minute), s.time(2*time.Second, 30*time.Second)
 	work := s.time(s.TTL/200, s.TTL/4)
@@ -50,7 +50,7 @@ func drawSetting(t *testing.T, seed int) randomSetting {
 
 func (s randomSetting) measure(t *testing.T, assumption string) *year.Year {
 	s.Assume = only(assumption, fmt.Sprintf("jobs=%.8f/s", s.jobs))
-	return yearAlone(t, s.Options)
+	return yearAlone(t, s.request)
 }
 
 func reopened(t *testing.T, y *year.Year) (saved *year.Year) {
@@ -141,7 +141,7 @@ func TestRareAndLongJobsMeetAnOutage(t *testing.T) {
 		seconds    float64
 	}{{"1/month", "1s", 30 * time.Second, 900}, {"1/day", "200s", time.Hour, 1100}, {"1/5m", "50ms", 24 * time.Hour, 900}} {
 		o := withYear(t, options(0, "", "single"), only("deaths=1/year", "jobs="+x.jobs)...)
-		o.TTL, o.Work = x.ttl, x.work
+		o.TTL, o.Work.Value = given(x.ttl), x.work
 		if col := yearAlone(t, o).Columns[0]; math.Abs(60*col.Without.Mean/x.seconds-1) > 0.15 {
 			t.Errorf("%+v: a death costs %.0f s", x, 60*col.Without.Mean)
 		}

@@ -7,15 +7,16 @@ import (
 	"time"
 
 	"lockchaos/internal/commands/versus/rounds"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 )
 
 // When the first of many long runs ends, the others are about to end, too.
 func TestEstimateCountsRunsUnderWay(t *testing.T) {
-	o := Defaults()
-	o.Locks, o.TTL = []string{"single"}, 30*time.Second
-	c, err := Plan(o)
+	o := experiment.For(experiment.Versus)
+	o.Locks.Value, o.TTL = []string{"single"}, experiment.Given(30*time.Second)
+	c, err := Plan(o, "", nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/versus/rounds"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -29,9 +30,9 @@ func (w *fewNodes) Reserve(ctx context.Context, spec cluster.Spec) (runner.World
 
 // Twelve runs start at once, but the nodes hold only one. The times are virtual.
 func TestEstimateCountsTheQueueAndAllPhases(t *testing.T) {
-	o := Defaults()
-	o.Locks, o.World = []string{"redlock"}, scenario.Remote
-	c, err := Plan(o)
+	o := experiment.For(experiment.Versus)
+	o.Locks.Value, o.World.Value = []string{"redlock"}, scenario.Remote
+	c, err := Plan(o, "", nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,6 +17,7 @@ import (
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/commands/versus/rounds"
 	"lockchaos/internal/commands/versus/search"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -35,7 +36,7 @@ func (c *Comparison) Batch() runner.Batch {
 	if t.Settings.TTL >= 8*time.Second {
 		jobs *= 2
 	}
-	return runner.Batch{WorldName: t.World, Scenarios: append(c.plan.Scenarios(), samplesOf(c.hammer)...), Trials: 1, Jobs: jobs, Seed: runner.DefaultSeed, Suite: result.Suite}
+	return runner.Batch{WorldName: t.World, Scenarios: append(c.plan.Scenarios(), samplesOf(c.hammer)...), Trials: 1, Jobs: jobs, Seed: experiment.DefaultSeed, Suite: result.Suite}
 }
 
 // Run measures all parts of the table. On real servers, it does one after the other, so that they do not disturb

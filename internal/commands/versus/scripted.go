@@ -10,10 +10,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
@@ -29,18 +31,16 @@ const (
 )
 
 func planHammer(t *result.Table, locks, kinds []string) (*hammer.Plan, error) {
-	s, o := t.Settings, hammer.Defaults()
+	s, e := t.Settings, experiment.For(experiment.Hammer)
 	if s.TTL > hammer.LongestLease { // trials with another lease must not count beside those of the search
 		return nil, fmt.Errorf("a lease above %s in its scripted trials", hammer.LongestLease)
 	}
-	o.Locks, o.Faults, o.Guards = locks, kinds, []string{workload.None}
-	o.World, o.Workers, o.Work = t.World, s.Hosts, s.Work.String()
-	o.Command = fmt.Sprintf("%s --work %s --workers %d --guard %s --faults %s", t.Call("hammer", locks...), s.Work, s.Hosts, workload.None, strings.Join(kinds, ","))
-	o.OurTTL, o.Persistence, o.DownAfter = s.TTL, s.Persistence, s.GivenDownAfter
-	if s.IsTTLGiven {
-		o.TTL = s.TTL
-	}
-	return hammer.New(o)
+	e.Locks.Value, e.Faults.Value, e.Guards.Value = locks, kinds, []string{workload.None}
+	e.World.Value, e.Workers.Value, e.Work.Value = t.World, s.Hosts, s.Work.String()
+	e.TTL, e.Persistence.Value = experiment.Setting[time.Duration]{Value: s.TTL, Given: s.IsTTLGiven}, s.Persistence
+	e.DownAfter = experiment.Setting[time.Duration]{Value: s.GivenDownAfter, Given: s.GivenDownAfter != 0}
+	repeat := fmt.Sprintf("%s --work %s --workers %d --guard %s --faults %s", t.Call("hammer", locks...), s.Work, s.Hosts, workload.None, strings.Join(kinds, ","))
+	return hammer.New(e, hammer.Caller{Repeat: repeat})
 }
 
 // planScripted returns nil if hammer does not take the settings, such as a lease of many minutes. The table then says so.

@@ -7,12 +7,12 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
-	"time"
 
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus/answer"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/commands/versus/search"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 )
@@ -22,40 +22,6 @@ const (
 	File = result.Suite + ".json"
 	Page = result.Suite + ".html"
 )
-
-// Options describe a comparison. Start from Defaults.
-type Options struct {
-	Locks   []string // the columns: lock systems, libraries or commands of hosts, each with settings such as :hardened
-	Faults  []string // names of the catalogue, or nil for all
-	World   string
-	Command string // the line that repeats the comparison, for its pages
-	// MaySimulate lets the simulation replace World if the Redis of a user would take too long there.
-	MaySimulate bool
-	// CheckHost may refuse the command of a host.
-	CheckHost func(command []string) error
-	// KeepRuns saves all runs of the simulation. Otherwise only those that show a failure stay.
-	KeepRuns bool
-
-	TTL, Work, DownAfter time.Duration
-	Hosts                int
-	Workload             string
-	// Persistence is none, snapshots, everysec or always. With "", a plain built-in lock has none, and any other Redis everysec.
-	Persistence string
-	Seeds       int // the number of random moments for each cell
-	// DownAfterGiven lets DownAfter reach a lock with :stock even if it equals that of Defaults.
-	DownAfterGiven bool
-	// TTLGiven lets the libraries keep their defaults even if TTL equals that of Defaults.
-	TTLGiven bool
-}
-
-// Defaults returns options with which a comparison is quick.
-func Defaults() Options {
-	s := result.Defaults()
-	return Options{
-		Locks: search.DefaultLocks(), World: scenario.Local,
-		TTL: s.TTL, Work: s.Work, DownAfter: s.DownAfter, Hosts: s.Hosts, Workload: s.Workload, Persistence: s.Persistence, Seeds: s.Seeds,
-	}
-}
 
 // Comparison is first a plan, and after Run also its result. Its JSON form is versus.json.
 type Comparison struct {
@@ -68,23 +34,22 @@ type Comparison struct {
 	Runs []*results.Assessment
 }
 
-// Plan checks the options. Its errors are the user's.
-func Plan(o Options) (*Comparison, error) {
-	s := result.Settings{TTL: o.TTL, Work: o.Work, DownAfter: o.DownAfter, Hosts: o.Hosts, Workload: o.Workload, Persistence: o.Persistence, Seeds: o.Seeds}
-	s.IsTTLGiven = o.TTLGiven || o.TTL != result.Defaults().TTL
-	if o.DownAfterGiven || o.DownAfter != result.Defaults().DownAfter {
-		s.GivenDownAfter = o.DownAfter
-	}
-	named, err := parseFaults(o.Faults)
+// Plan checks an experiment. Its errors are the user's. repeat is the line that repeats it, for its pages. checkHost
+// may be nil, and may refuse the command of a host.
+//
+// If the Redis of a user would take too long on local servers, the simulation replaces them, unless the user chose them.
+func Plan(e experiment.Experiment, repeat string, checkHost func(command []string) error) (*Comparison, error) {
+	s := result.SettingsOf(e)
+	named, err := parseFaults(e.Faults.Value)
 	if err != nil {
 		return nil, err
 	}
-	p, err := search.New(s, o.World, o.Locks, rowsOf(named)...)
+	p, err := search.New(s, e.World.Value, e.Locks.Value, rowsOf(named)...)
 	if err != nil {
 		return nil, err
 	}
-	if why := p.TooSlow(); why != "" && o.MaySimulate && o.World == scenario.Local {
-		p, err = search.New(s, scenario.Simulation, o.Locks, rowsOf(named)...)
+	if why := p.TooSlow(); why != "" && e.World == experiment.Default(scenario.Local) {
+		p, err = search.New(s, scenario.Simulation, e.Locks.Value, rowsOf(named)...)
 		if err != nil {
 			return nil, err
 		}
@@ -94,13 +59,13 @@ func Plan(o Options) (*Comparison, error) {
 	if err := checkTargets(t, named); err != nil {
 		return nil, err
 	}
-	for i := 0; o.CheckHost != nil && i < len(t.Locks); i++ {
-		if err := o.CheckHost(t.Locks[i].Command); err != nil {
+	for i := 0; checkHost != nil && i < len(t.Locks); i++ {
+		if err := checkHost(t.Locks[i].Command); err != nil {
 			return nil, err
 		}
 	}
-	t.Command = o.Command
-	return &Comparison{plan: p, hammer: planScripted(t), answer: &answer.Answer{Table: t}, keepRuns: o.KeepRuns}, nil
+	t.Command = repeat
+	return &Comparison{plan: p, hammer: planScripted(t), answer: &answer.Answer{Table: t}, keepRuns: e.KeepRuns.Value}, nil
 }
 
 // Sample simulates one part of the searches and random moments, and writes them for Run.

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"testing"
 	"time"
+
+	"lockchaos/internal/engine/experiment"
 )
 
 func TestBrokenJSONIsRefused(t *testing.T) {
@@ -21,10 +23,10 @@ func TestStockObeysOnlyAGivenDownAfter(t *testing.T) {
 		downAfter time.Duration
 		isGiven   bool
 		want      time.Duration
-	}{{time.Second, false, 30 * time.Second}, {time.Second, true, time.Second}, {4 * time.Second, false, 4 * time.Second}} {
-		o := Defaults()
-		o.Locks, o.DownAfter, o.DownAfterGiven = []string{"sentinel:stock"}, c.downAfter, c.isGiven
-		planned, err := Plan(o)
+	}{{time.Second, false, 30 * time.Second}, {time.Second, true, time.Second}, {4 * time.Second, true, 4 * time.Second}} {
+		o := experiment.For(experiment.Versus)
+		o.Locks.Value, o.DownAfter.Value, o.DownAfter.Given = []string{"sentinel:stock"}, c.downAfter, c.isGiven
+		planned, err := Plan(o, "", nil)
 		if err != nil {
 			t.Fatal(err)
 		}

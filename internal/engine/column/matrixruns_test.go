@@ -23,6 +23,7 @@ import (
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -119,15 +120,15 @@ const hammerLease = 3 * time.Second
 
 // playHammer names each fault of the catalogue. hammer leaves out those that do not apply.
 func playHammer(ctx context.Context, in runner.Batch, _ client, lock string, only []string) error {
-	o := hammer.Defaults()
-	o.Locks, o.Guards, o.Faults = []string{lock}, []string{workload.None}, only
-	o.OurTTL, o.Workers, o.Work, o.Rest = hammerLease, 2, "100ms", 300*time.Millisecond
+	o := experiment.For(experiment.Hammer)
+	o.Locks.Value, o.Guards.Value, o.Faults.Value = []string{lock}, []string{workload.None}, only
+	o.TTL.Value, o.Workers.Value, o.Work.Value, o.Rest.Value = hammerLease, 2, "100ms", 300*time.Millisecond
 	if only == nil {
 		for _, f := range catalogue.All() {
-			o.Faults = append(o.Faults, f.Name)
+			o.Faults.Value = append(o.Faults.Value, f.Name)
 		}
 	}
-	plan, err := hammer.New(o)
+	plan, err := hammer.New(o, hammer.Caller{})
 	if err != nil {
 		return err
 	}
@@ -243,7 +244,7 @@ func playStalls(ctx context.Context, batch runner.Batch, c client, lock string, 
 	if err != nil {
 		return err
 	}
-	batch.Scenarios, batch.Trials, batch.Seed = []*scenario.Scenario{saved}, 1, runner.DefaultSeed
+	batch.Scenarios, batch.Trials, batch.Seed = []*scenario.Scenario{saved}, 1, experiment.DefaultSeed
 	_, err = batch.RunRound(ctx, runner.Round{Keys: []results.Key{{Scenario: s.Name, Guard: workload.None, Trial: 1}}})
 	return err
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -390,7 +391,7 @@ func repeat(s *scenario.Scenario, world, guard string, seed int64) string {
 		name = s.File
 	}
 	cmd := fmt.Sprintf("%s run %s --on %s --guard %s", program.Name(), program.Quote(name), world, guard)
-	if seed != DefaultSeed {
+	if seed != experiment.DefaultSeed {
 		cmd += fmt.Sprintf(" --seed %d", seed)
 	}
 	if s.ReplacementLock != "" {
@@ -398,8 +399,6 @@ func repeat(s *scenario.Scenario, world, guard string, seed int64) string {
 	}
 	return cmd
 }
-
-const DefaultSeed = 1
 
 // ScenarioOfCommand returns the scenario or file in a command that repeats a run.
 func ScenarioOfCommand(cmd string) string {

@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 )
 
@@ -304,7 +305,7 @@ func apart(list []faults.Spec) bool {
 
 // plainSeed switches to the default seed if that also reproduces the finding.
 func (k *Shrinker) plainSeed() {
-	if k.found.Scenario != nil && k.seed != DefaultSeed && k.reproducesWith(k.best, DefaultSeed) {
+	if k.found.Scenario != nil && k.seed != experiment.DefaultSeed && k.reproducesWith(k.best, experiment.DefaultSeed) {
 		k.accept(k.best)
 	}
 }

@@ -5,16 +5,16 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"os"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/experiment"
+	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/golden"
 	"lockchaos/internal/testkit/repo"
 	"lockchaos/workloads"
@@ -28,9 +28,9 @@ func TestDocs(t *testing.T) {
 	}
 	d.WriteString(strings.ReplaceAll(docsHead, "~", "`"))
 	d.structure("scenario.Scenario", "The file", "")
-	d.suiteEntry("scenario.Search", "searches", "explore")
-	d.suiteEntry("scenario.Comparison", "comparisons", "versus")
-	d.suiteEntry("scenario.HammerCall", "hammers", "hammer")
+	for _, list := range scenario.PartLists {
+		d.suiteEntry(list.Key, list.Command)
+	}
 	d.systems()
 	d.guards()
 	golden.Check(t, repo.Path("docs/scenario-keys.md"), d.String())
@@ -64,9 +64,6 @@ type reference struct {
 	types map[string]*ast.TypeSpec // by package and name, such as faults.Spec
 	seen  map[string]bool
 	next  []func()
-	// help is the help of the command whose keys are being written, and asFlags has the keys that it explains.
-	help    string
-	asFlags []string
 }
 
 func (d *reference) load(t *testing.T, pkg string) {
@@ -114,24 +111,21 @@ func (d *reference) structure(name, title, at string) {
 }
 
 // suiteEntry writes the keys that run a command from a suite. It only lists a key that means the same as a flag.
-func (d *reference) suiteEntry(name, key, command string) {
-	page, err := os.ReadFile(repo.Path("docs/commands.md"))
-	if err != nil {
-		d.t.Fatal(err)
+func (d *reference) suiteEntry(list string, command experiment.Command) {
+	fmt.Fprintf(d, "\n## `%s` of a suite\n\n| key | value | meaning |\n| --- | --- | --- |\n", list)
+	var asFlags []string
+	for _, key := range command.Keys() {
+		goType, err := parser.ParseExpr(key.Type.String())
+		if err != nil {
+			d.t.Fatal(err)
+		}
+		if _, label := typeOf(goType, ""); key.Help == "" {
+			asFlags = append(asFlags, fmt.Sprintf("`%s` (%s)", key.Name, shown(label)))
+		} else {
+			fmt.Fprintf(d, "| `%s` | %s | %s |\n", key.Name, shown(label), cell(key.Help))
+		}
 	}
-	_, d.help, _ = strings.Cut(string(page), "\n## chaos "+command+"\n")
-	d.help, _, _ = strings.Cut(d.help, "\n## ")
-	d.structure(name, "`"+key+"` of a suite", "")
-	fmt.Fprintf(d, "\nFurther keys work like the [flags of `%s`](commands.md#chaos-%[1]s): %s.\n", command, strings.Join(d.asFlags, ", "))
-	d.help, d.asFlags = "", nil
-}
-
-// differsFromFlag matches the comment of a key that a suite reads in its own way.
-var differsFromFlag = regexp.MustCompile("suite|`chaos run`|[{]")
-
-func (d *reference) isFlag(key, comment string) bool {
-	flag := regexp.MustCompile("--" + strings.ReplaceAll(key, "_", "-") + "[ `]")
-	return flag.MatchString(d.help) && !differsFromFlag.MatchString(comment)
+	fmt.Fprintf(d, "\nFurther keys work like the [flags of `%s`](commands.md#chaos-%[1]s): %s.\n", command, strings.Join(asFlags, ", "))
 }
 
 func (d *reference) rows(name string, body *ast.StructType, at string) {
@@ -162,10 +156,6 @@ func (d *reference) rows(name string, body *ast.StructType, at string) {
 		}
 		if f.Doc == nil {
 			d.t.Errorf("%s of %s has no comment that says what it is", key, name)
-		}
-		if d.isFlag(key, cell(f.Doc.Text())) {
-			d.asFlags = append(d.asFlags, fmt.Sprintf("`%s` (%s)", key, shown(label)))
-			continue
 		}
 		fmt.Fprintf(d, "| `%s` | %s | %s |\n", at+key, shown(label), cell(f.Doc.Text()))
 	}

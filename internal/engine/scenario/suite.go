@@ -15,6 +15,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
 
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/text/yamlfile"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
@@ -27,10 +28,8 @@ type Suite struct {
 	// About is one line for chaos list.
 	About     string  `yaml:"about"`
 	Scenarios []Entry `yaml:"scenarios"`
-	// Searches are calls of chaos explore, Comparisons of chaos versus, and Hammers of chaos hammer.
-	Searches    []Search     `yaml:"searches,omitempty"`
-	Comparisons []Comparison `yaml:"comparisons,omitempty"`
-	Hammers     []HammerCall `yaml:"hammers,omitempty"`
+	// Parts are the calls of other commands. The file has them under the keys of PartLists.
+	Parts []Part `yaml:"-"`
 	// Locks replace the locks of the scenarios, one after the other, see ParseLock.
 	Locks []string `yaml:"locks,omitempty"`
 	// Known lists known bugs of these locks, with the expected results without a guard. A key is a
@@ -108,9 +107,12 @@ func ParseSuite(source []byte, file string) (*Suite, error) {
 		return nil, err
 	}
 	var read *Suite
-	s := &Suite{Canary: DefaultCanary, file: file, source: source, mistakes: new(mistakes)}
-	err = s.mistakes.Check(source, file, s, nil, func() {
-		s.validate(s.mistakes)
+	m, decoded := new(mistakes), suiteFile()
+	s := decoded.Field(0).Addr().Interface().(*Suite)
+	s.Canary = DefaultCanary
+	err = m.Check(source, file, decoded.Addr().Interface(), nil, func() {
+		s.Parts, s.file, s.source, s.mistakes = partsOf(decoded), file, source, m
+		s.validate(m)
 		read = s
 	})
 	return read, err
@@ -121,9 +123,6 @@ func (s *Suite) Sound(path string) bool { return s.mistakes == nil || s.mistakes
 
 // at adds the place in the file to a problem.
 func (s *Suite) at(p *problem) error { return locate(s.source, s.file, p) }
-
-// MaxTrials is the maximum number of times that one command may repeat a run.
-const MaxTrials = 10_000
 
 func (s *Suite) validate(m *mistakes) {
 	m.Add(
@@ -146,7 +145,7 @@ func (s *Suite) validate(m *mistakes) {
 		}
 		m.Add(
 			must(e.Scenario != "", path, "no scenario given").Of("scenario"),
-			must(e.Trials >= 1 && e.Trials <= MaxTrials, path+".trials", "%d, expected 1 to %d", e.Trials, MaxTrials),
+			must(e.Trials >= 1 && e.Trials <= experiment.MaxTrials, path+".trials", "%d, expected 1 to %d", e.Trials, experiment.MaxTrials),
 		)
 		for k, g := range e.Guards {
 			m.Add(oneOf(fmt.Sprintf("%s.guards[%d]", path, k), g, workloads.Forms()))
@@ -156,7 +155,9 @@ func (s *Suite) validate(m *mistakes) {
 			m.Add(must(slices.Contains(s.Locks, lock), fmt.Sprintf("%s.except[%d]", path, k), "%q is not in the list locks", lock).Given("locks"))
 		}
 	}
-	s.validateParts(m)
+	for _, p := range s.Parts {
+		p.validate(m)
+	}
 }
 
 // SuitePrefix is the start of the file name of an embedded suite.

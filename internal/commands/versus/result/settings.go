@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/nearest"
@@ -30,14 +31,17 @@ type Settings struct {
 	IsTTLGiven bool `json:"ttl_given,omitempty"`
 }
 
-// Defaults returns settings with which a comparison is quick. The TTL outlasts a failover, because a
-// lease that ends earlier would hide a lost lock.
-func Defaults() Settings {
+// SettingsOf returns the stored form of an experiment of versus.
+func SettingsOf(e experiment.Experiment) Settings {
+	work, _ := time.ParseDuration(e.Work.Value) // its flag takes only a time, and Check refuses 0
 	return Settings{
-		TTL: 3 * time.Second, Work: 50 * time.Millisecond, Hosts: 3, Workload: workloads.Default().Name,
-		DownAfter: cluster.DefaultDownAfter, Seeds: 1,
+		TTL: e.TTL.Value, Work: work, Hosts: e.Workers.Value, Workload: e.Workload.Value, Persistence: e.Persistence.Value,
+		DownAfter: e.DownAfter.Value, Seeds: e.Seeds.Value, GivenDownAfter: e.DownAfter.Or(0), IsTTLGiven: e.TTL.Given,
 	}
 }
+
+// Defaults returns the settings of a call without flags.
+func Defaults() Settings { return SettingsOf(experiment.For(experiment.Versus)) }
 
 const (
 	minTTL   = 500 * time.Millisecond // the proof of a fault must fit into a lease

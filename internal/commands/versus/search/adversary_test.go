@@ -15,6 +15,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/sim/vtime"
 	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -22,7 +23,7 @@ import (
 var (
 	adversarySeed  = flag.Int64("adversary-seed", 0, "its first seed")
 	adversaryRow   = flag.String("adversary-row", "", "the beginning of the names of its rows")
-	adversaryLocks = flag.String("adversary-locks", strings.Join(DefaultLocks(), ","), "its columns")
+	adversaryLocks = flag.String("adversary-locks", strings.Join(experiment.For(experiment.Versus).Locks.Value, ","), "its columns")
 )
 
 // attack is a kind of trouble that the adversary draws. row is the row that must say YES if it breaks a lock.

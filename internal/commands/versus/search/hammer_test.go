@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -40,7 +41,7 @@ func TestSearchFindsNoViolationThatHammerMisses(t *testing.T) {
 	for i := range settings {
 		locks := []string{"redlock:hardened", "single"}[i%2:][:1]
 		if testtier.Size(testtier.Hammer, 0, 1) == 1 {
-			locks = append(DefaultLocks(), "redsync-single", "redsync-single:hardened", "redislock", "redislock:hardened")
+			locks = append(experiment.For(experiment.Versus).Locks.Value, "redsync-single", "redsync-single:hardened", "redislock", "redislock:hardened")
 		}
 		seed := *firstSetting + uint64(i)
 		s := drawSettings(seed)
@@ -62,15 +63,15 @@ func TestSearchFindsNoViolationThatHammerMisses(t *testing.T) {
 }
 
 func hammered(t *testing.T, s result.Settings, lock string) []results.Cell {
-	o := hammer.Defaults()
-	o.World, o.Locks, o.Guards, o.TTL, o.DownAfter, o.Workers = scenario.Simulation, []string{lock}, []string{"none"}, s.TTL, s.DownAfter, s.Hosts
-	o.Work, o.Faults = s.Work.String(), nil
+	o := experiment.For(experiment.Hammer)
+	o.World.Value, o.Locks.Value, o.Guards.Value, o.TTL, o.DownAfter, o.Workers.Value = scenario.Simulation, []string{lock}, []string{"none"}, experiment.Given(s.TTL), experiment.Given(s.DownAfter), s.Hosts
+	o.Work.Value, o.Faults.Value = s.Work.String(), nil
 	for _, f := range catalogue.All() {
 		if f.Of == nil {
-			o.Faults = append(o.Faults, f.Name)
+			o.Faults.Value = append(o.Faults.Value, f.Name)
 		}
 	}
-	c, err := hammer.New(o)
+	c, err := hammer.New(o, hammer.Caller{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +104,7 @@ func expectOneHolder(t *testing.T, s result.Settings, lock string, shown *catalo
 			if !isPlain && (word != "ok" || !shown.Default) {
 				break
 			}
-			answer, err := d.simulate(bubbleOf(t), runner.DefaultSeed)
+			answer, err := d.simulate(bubbleOf(t), experiment.DefaultSeed)
 			if err != nil {
 				t.Fatal(err)
 			}

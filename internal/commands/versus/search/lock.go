@@ -26,15 +26,6 @@ type common struct {
 	workload workload.Workload
 }
 
-// DefaultLocks returns the three ways to lock with Redis, each without and with its safeguards.
-func DefaultLocks() []string {
-	var all []string
-	for _, name := range []string{"single", "sentinel", "redlock"} {
-		all = append(all, name, name+":"+column.Hardened)
-	}
-	return all
-}
-
 // locks returns columns without their variants.
 func (c common) locks(s result.Settings, texts ...string) (all []*lock, err error) {
 	columns, err := column.Parse(texts, s.OfColumns())

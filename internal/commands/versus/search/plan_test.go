@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/testtier"
@@ -137,7 +138,7 @@ func TestAllLocksGetTheSameHolder(t *testing.T) {
 
 func TestPartsAreEven(t *testing.T) {
 	testtier.In(t, testtier.Main)
-	table, err := New(result.Defaults(), scenario.Local, append(DefaultLocks(), "etcd"))
+	table, err := New(result.Defaults(), scenario.Local, append(experiment.For(experiment.Versus).Locks.Value, "etcd"))
 	if err != nil {
 		t.Fatal(err)
 	}

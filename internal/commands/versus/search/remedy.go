@@ -7,8 +7,8 @@ import (
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/remedy"
-	"lockchaos/internal/engine/runner"
 )
 
 // This file finds the safeguards that prevent a failure. The search must find no way to break the changed column, and
@@ -124,7 +124,7 @@ func (c *Cell) replay(bubble func(func()), safeguards []remedy.Remedy, ways [][]
 	}
 	answer := result.OneHolder
 	for _, picks := range ways {
-		found, err := worst(c.row, changed, &way{picks: picks}).simulate(bubble, runner.DefaultSeed)
+		found, err := worst(c.row, changed, &way{picks: picks}).simulate(bubble, experiment.DefaultSeed)
 		if err != nil || found.Failed() {
 			return found, err
 		}

@@ -8,7 +8,7 @@ import (
 
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/vclock"
 	"lockchaos/internal/testkit/testtier"
@@ -66,7 +66,7 @@ func TestReturnOfADeadMasterIsAnotherRow(t *testing.T) {
 		if d.condition != nil {
 			break
 		}
-		if answer, err := d.simulate(bubbleOf(t), runner.DefaultSeed); err != nil || answer.Failed() {
+		if answer, err := d.simulate(bubbleOf(t), experiment.DefaultSeed); err != nil || answer.Failed() {
 			t.Errorf("a master that stays dead, %s: %s, %v", d.way, answer, err)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/faults"
 	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history/spare"
@@ -107,7 +108,7 @@ func confirming(r *row, l *lock, picks []int) []*draft {
 func search(bubble func(func()), r *row, l *lock) (Found, error) {
 	found := Found{Answer: result.Unclear}
 	for d := range ways(r, l) {
-		answer, err := d.simulate(bubble, runner.DefaultSeed)
+		answer, err := d.simulate(bubble, experiment.DefaultSeed)
 		if err != nil {
 			return found, fmt.Errorf("simulate %s (%s): %w", d.Name, d.way, err)
 		}

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/cluster/sim/vtime"
 	"lockchaos/internal/commands/versus/result"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -19,7 +20,7 @@ import (
 // A way that the search has found runs again from a file, so both forms must be the same.
 func TestUnsavedScenarioEqualsItsFile(t *testing.T) {
 	testtier.In(t, testtier.Main)
-	table, err := New(result.Defaults(), scenario.Simulation, DefaultLocks())
+	table, err := New(result.Defaults(), scenario.Simulation, experiment.For(experiment.Versus).Locks.Value)
 	if err != nil {
 		t.Fatal(err)
 	}

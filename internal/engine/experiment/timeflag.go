@@ -1,4 +1,4 @@
-package cli
+package experiment
 
 import (
 	"time"
@@ -21,10 +21,24 @@ func (v *timeValue) String() string { return time.Duration(*v).String() }
 
 func (*timeValue) Type() string { return "duration" }
 
-func timeVar(flags *pflag.FlagSet, into *time.Duration, name string, usual time.Duration, usage string) {
+// TimeVar adds a flag for a length of time.
+func TimeVar(flags *pflag.FlagSet, into *time.Duration, name string, usual time.Duration, usage string) {
 	*into = usual
 	flags.Var((*timeValue)(into), name, usage)
 	if usual == 0 {
 		flags.Lookup(name).DefValue = "0" // the help then shows no default
 	}
 }
+
+// timeText is a timeValue for a setting that other commands read as a text.
+type timeText string
+
+func (v *timeText) Set(text string) error {
+	d, err := duration.Parse(text)
+	*v = timeText(d.String())
+	return err
+}
+
+func (v *timeText) String() string { return string(*v) }
+
+func (*timeText) Type() string { return "duration" }
