@@ -40,16 +40,16 @@ func drawSetting(t *testing.T, seed int) randomSetting {
 	s := randomSetting{rng: rand.New(rand.NewPCG(uint64(seed), 142))}
 	s.request = withYear(t, options(0, "", []string{"single", "sentinel", "single", "redlock:nodes=3"}[seed%4]))
 	s.fault = []*year.Fault{year.Hang, year.Death, year.Cut, year.Crash, year.Split}[seed%5].Name
-	s.TTL, s.DownAfter = s.time(2*time.Second, time.Minute), s.time(2*time.Second, 30*time.Second)
-	work := s.time(s.TTL/200, s.TTL/4)
-	s.Work, s.Keys = work.String(), int(s.between(1, 20_000))
-	s.Workers = int(s.between(3, float64(min(400, 8*s.Keys))))
-	s.jobs = min(s.between(1e-5, 5), 0.3*float64(min(s.Workers, s.Keys))/work.Seconds())
+	s.TTL, s.DownAfter = given(s.time(2*time.Second, time.Minute)), given(s.time(2*time.Second, 30*time.Second))
+	work := s.time(s.TTL.Value/200, s.TTL.Value/4)
+	s.Work.Value, s.Keys = work.String(), given(int(s.between(1, 20_000)))
+	s.Workers.Value = int(s.between(3, float64(min(400, 8*s.Keys.Value))))
+	s.jobs = min(s.between(1e-5, 5), 0.3*float64(min(s.Workers.Value, s.Keys.Value))/work.Seconds())
 	return s
 }
 
 func (s randomSetting) measure(t *testing.T, assumption string) *year.Year {
-	s.Assume = only(assumption, fmt.Sprintf("jobs=%.8f/s", s.jobs))
+	s.Assume.Value = only(assumption, fmt.Sprintf("jobs=%.8f/s", s.jobs))
 	return yearAlone(t, s.request)
 }
 
@@ -72,7 +72,7 @@ func TestTheArithmeticOfTheEstimateHolds(t *testing.T) {
 			y, fresh := s.measure(t, first), s.measure(t, second)
 			a, b := y.Columns[0], fresh.Columns[0]
 			t.Logf("%s, lease %s, down-after %s, work %s, %d workers, %d keys, %.2g jobs/s: %s costs %.2f (%.2f to %.2f), %s costs %.2f (%.2f to %.2f)",
-				s.Locks, s.TTL, s.DownAfter, s.Work, s.Workers, s.Keys, s.jobs, first, a.Without.Mean, leastMinutes(a), a.MostMinutes(), second, b.Without.Mean, leastMinutes(b), b.MostMinutes())
+				s.Locks.Value, s.TTL.Value, s.DownAfter.Value, s.Work.Value, s.Workers.Value, s.Keys.Value, s.jobs, first, a.Without.Mean, leastMinutes(a), a.MostMinutes(), second, b.Without.Mean, leastMinutes(b), b.MostMinutes())
 			checkThatMoreNeverCostsLess(t, y, s.fault)
 			checkTwoTests(t, y, fresh, s.fault)
 			checkTwoTests(t, fresh, y, s.fault)
