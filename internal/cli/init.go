@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/engine/kits"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/text/nearest"
 	"lockchaos/internal/text/program"
@@ -112,16 +114,17 @@ func findKit(text string, names []string) (kits.Kit, error) {
 		files, err := cijobs.Of(text)
 		return kits.Kit{Name: text}.With("", files), err
 	}
-	release, form, hasForm := strings.Cut(text, ":kind=")
-	if name, _, _ := strings.Cut(release, "@"); !slices.Contains(names, name) {
+	spec, _ := lockspec.Parse(text) // a wrong text has no name
+	forms := spec.Settings.Values(lockspec.Kind)
+	if !slices.Contains(names, spec.Name) || len(spec.Settings) > len(forms) {
 		return kits.Kit{}, fmt.Errorf("init %q%s\nIn any other language, an adapter of about 30 lines speaks our protocol of JSON lines: see %s",
-			text, nearest.Instead(name, names), manualPage("adapters"))
+			text, nearest.Instead(cmp.Or(spec.Name, text), names), manualPage("adapters"))
 	}
 	options := map[string]any{}
-	if hasForm {
-		options["kind"] = form
+	for _, form := range forms {
+		options[lockspec.Kind] = form
 	}
-	library, err := libraries.Choose(release, options)
+	library, err := libraries.Choose(spec.Release(), options)
 	if err != nil {
 		return kits.Kit{}, err
 	}

@@ -7,6 +7,7 @@ import (
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
 )
@@ -26,43 +27,41 @@ func libraryRows() (rows [][]string) {
 	return rows
 }
 
-const optionHelp = "an option for the library in --lock, such as kind=fair; may be repeated"
+const optionHelp = "an option of the lock in --lock, such as tries=1 or kind=fair; may be repeated"
 
-// chooseLock reads --lock, --option and --nodes. Without --lock, it returns the zero value.
-func chooseLock(lock string, texts []string, nodes string) (c scenario.Choice, err error) {
+// chooseLock returns --lock with the values of --option and --nodes as its settings, so that manifests and repeat
+// commands have them.
+func chooseLock(lock string, texts []string, nodes string) (string, error) {
 	options, err := call.ReadOptions(texts)
-	if strings.Contains(nodes, ",") {
-		return c, input.BadValue("nodes", "%s: expected one value. To compare several, use hammer or versus", nodes)
-	}
-	if err == nil && lock != "" {
-		c, err = scenario.Choose(lock, options, nodes)
-		if err == nil && nodes != "" {
-			err = input.BadFlag("nodes", column.CheckLayout(c.Text, nodes))
-		}
-		if _, named := errors.AsType[*input.FlagError](err); !named {
-			err = input.BadFlag("lock", err)
-		}
-	}
 	switch {
-	case err != nil:
-		return c, err
-	case len(options) > 0 && !c.IsLibrary:
-		return c, errors.New("--option needs --lock with a library that chaos list shows. For another lock, write its options into a scenario")
-	case nodes != "" && lock == "":
-		return c, errors.New("--nodes needs --lock with a library or the command of your adapter")
+	case err != nil, texts == nil && nodes == "":
+		return lock, err
+	case strings.Contains(nodes, ","):
+		return "", input.BadValue("nodes", "%s: expected one value. To compare several, use hammer or versus", nodes)
+	case lock == "" && texts == nil:
+		return "", errNodesWithoutLock
+	case lock == "":
+		return "", errOptionWithoutLock
 	}
-	return c, nil
+	spec, err := lockspec.Parse(lock)
+	if err != nil {
+		return "", input.BadFlag("lock", err)
+	}
+	spec, takesOptions := spec.WithOptions(options)
+	if !takesOptions {
+		return "", errOptionWithoutLock
+	}
+	c, err := scenario.Choose(spec.String(), nil, nodes)
+	if _, named := errors.AsType[*input.FlagError](err); !named {
+		err = input.BadFlag("lock", err)
+	}
+	return c.Spec.String(), err
 }
 
-// readLock makes --option and --nodes a part of --lock, so that manifests and repeat commands have them.
-func (f *runFlags) readLock() error {
-	if f.options == nil && f.nodes == "" {
-		return nil
-	}
-	c, err := chooseLock(f.lock, f.options, f.nodes)
-	f.lock = c.Text
-	return err
-}
+var (
+	errNodesWithoutLock  = errors.New("--nodes needs --lock with Redlock, a library or the command of your adapter")
+	errOptionWithoutLock = errors.New("--option needs --lock with a library that chaos list shows, or with a built-in lock. For another lock, write its options into a scenario")
+)
 
 // columnsOf returns the locks of hammer or versus. listed are those of --locks, which may be the default ones. --nodes is
 // for --lock, or else for the locks that the user has listed.
@@ -84,5 +83,5 @@ func (f *runFlags) columnsOf(listed []string) (all []string, err error) {
 		all, err = column.OnNodes(listed, f.nodes)
 		return all, input.BadFlag("nodes", err)
 	}
-	return nil, errors.New("--nodes needs --lock with a library or the command of your adapter")
+	return nil, errNodesWithoutLock
 }

@@ -167,7 +167,8 @@ func TestLibraryThatCannotRun(t *testing.T) {
 		u.chaos(command, "--lock", "redisson", "--option", "kind=fairy").expect(t, results.ExitUsage, "did you mean fair")
 	}
 	u.chaos("explore", "--lock", "redisson:nodes=sentinel").expect(t, results.ExitUsage, "Use chaos run --lock")
-	u.chaos("run", "--lock", "single", "--option", "tries=1").expect(t, results.ExitUsage, "--option needs --lock with a library")
+	u.chaos("run", "--lock", "single", "--option", "tries=1").expect(t, results.ExitUsage, `unknown setting "tries"`)
+	u.chaos("run", "--lock", "./my", "--option", "tries=1").expect(t, results.ExitUsage, "--option needs --lock with a library")
 	u.chaos("list", "libraries").expect(t, results.ExitExpected, "redisson@4.8.0", "kinds: watchdog, lease")
 	newUser(t).chaos("init", "redisson:kind=fair").expect(t, results.ExitExpected, "RedissonHost fair")
 	u.chaos("init", "redisson@3.43.0").expect(t, results.ExitExpected, "wrote lockhost/pom.xml", "RedissonHost watchdog")

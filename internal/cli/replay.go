@@ -27,6 +27,7 @@ import (
 
 type replayFlags struct {
 	replay.Replay
+	nodes   string
 	far     remoteFlags
 	options []string
 	values  []string
@@ -46,14 +47,10 @@ func replayCommand() *cobra.Command {
   chaos replay failure.zip --lock redisson@3.44.0
   chaos replay failure.zip --lock "python3 my_fixed_lock.py"`,
 		Args: needsArgs("the directory of one run, or a failure file", 1),
-		RunE: func(cmd *cobra.Command, args []string) error {
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			r.Out = cmd.OutOrStdout()
-			if r.options != nil {
-				lock, err := chooseLock(r.Lock, r.options, "")
-				if err != nil {
-					return exit.Usage(err)
-				}
-				r.Lock = lock.Text
+			if r.Lock, err = chooseLock(r.Lock, r.options, r.nodes); err != nil {
+				return exit.Usage(err)
 			}
 			r.Source = args[0]
 			if runs, _ := results.Runs(r.Source); len(runs) == 1 { // the only run may be an unzipped failure file
@@ -73,6 +70,7 @@ func replayCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&r.Lock, "lock", "", "replay with this lock instead of the saved one: a built-in lock, a library as NAME@VERSION, or the command of your own lock")
+	cmd.Flags().StringVar(&r.nodes, "nodes", "", "the `servers` for --lock, as in chaos run (default: those of the saved run)")
 	cmd.Flags().StringArrayVar(&r.options, "option", nil, optionHelp)
 	cmd.Flags().StringArrayVar(&r.values, "value", nil, "a value that was redacted from the adapter's command in the failure file; repeat the flag for each such value, in order")
 	cmd.Flags().BoolVar(&r.Yes, "yes", false, yesHelp)

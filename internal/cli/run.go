@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/cli/hostcmd"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -118,7 +119,7 @@ func (f *runFlags) command() *cobra.Command {
 }
 
 // read checks and completes the flags that need no file.
-func (f *runFlags) read(cmd *cobra.Command, args []string) error {
+func (f *runFlags) read(cmd *cobra.Command, args []string) (err error) {
 	given := cmd.Flags().Changed
 	if err := f.checkSweepFlags(given); err != nil {
 		return err
@@ -128,7 +129,8 @@ func (f *runFlags) read(cmd *cobra.Command, args []string) error {
 	}
 	f.flags, f.worldGiven = cmd.Flags(), given("on")
 	f.trialsGiven, f.jobsGiven = given("trials"), given("jobs")
-	return cmp.Or(f.readLock(), f.readShard(given))
+	f.lock, err = chooseLock(f.lock, f.options, f.nodes)
+	return cmp.Or(err, f.readShard(given))
 }
 
 func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
@@ -219,7 +221,7 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 func headingOfRuns(b runner.Batch) *results.Result {
 	r := &results.Result{Kind: results.KindRun, Subject: b.Suite, World: b.WorldName, Shard: b.Shard}
 	if len(b.Scenarios) > 0 {
-		r.Lock = results.Unversioned(b.Scenarios[0].ReplacementLock)
+		r.Lock = lockspec.Unversioned(b.Scenarios[0].ReplacementLock)
 	}
 	return r
 }

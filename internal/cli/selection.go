@@ -91,7 +91,7 @@ func furtherScenarios(l scenario.Lock) (names []string) {
 	return names
 }
 
-const nodesHelp = "the `servers` for --lock: 1, 3 or 5 Redis nodes, sentinel, cluster, managed, postgres, etcd, zookeeper or kube-apiserver (default: 1)"
+const nodesHelp = "the `servers` for --lock: 1, 3 or 5 Redis nodes (3 to 7 for redlock), sentinel, cluster, managed, postgres, etcd, zookeeper or kube-apiserver (default: 1)"
 
 const severalNodesHelp = nodesHelp + "; a list compares several; without --lock, it applies to --locks"
 

@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/cli/hostcmd"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/versus"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -163,9 +164,9 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 // missingPrograms returns an error if one of the values of --locks needs a program that is not installed.
 func missingPrograms(locks []string) error {
 	for _, text := range locks {
-		name, _, _ := strings.Cut(text, ":")
-		if get := installHint(name); get != "" {
-			return exit.Harness(fmt.Errorf("%s is missing: %s", name, get))
+		spec, _ := lockspec.Parse(text) // the plan has checked it
+		if get := installHint(spec.Name); get != "" && !spec.IsLibrary() {
+			return exit.Harness(fmt.Errorf("%s is missing: %s", spec.Name, get))
 		}
 	}
 	return nil

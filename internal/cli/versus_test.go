@@ -165,18 +165,18 @@ func TestVersusRefuses(t *testing.T) {
 	testtier.In(t, testtier.CI)
 	t.Parallel()
 	for args, says := range map[string]string{
-		"--work 3s":                "--work 3s: expected less than 2.7s",
-		"--workload paymnt":        "payment",
-		"--locks single,single":    "listed twice",
-		"--locks etcd --on sim":    "etcd cannot run with --on sim",
-		"--locks sentinel:waitt=1": "did you mean wait?",
-		"--faults random":          "versus searches the listed faults",
-		"--faults pause+crash":     "combine them with hammer --faults pause+crash",
-		"--faults pause-host":      "did you mean pause?",
-		"--faults crash,move-slot": "move-slot: it needs a Redis Cluster",
-		"--nodes 5":                "--nodes needs --lock",
-		"--lock redlock --nodes 3": "redlock has its own nodes",
-		"--lock ./absent":          "cannot start your adapter",
+		"--work 3s":                 "--work 3s: expected less than 2.7s",
+		"--workload paymnt":         "payment",
+		"--locks single,single":     "listed twice",
+		"--locks etcd --on sim":     "etcd cannot run with --on sim",
+		"--locks sentinel:waitt=1":  "did you mean wait?",
+		"--faults random":           "versus searches the listed faults",
+		"--faults pause+crash":      "combine them with hammer --faults pause+crash",
+		"--faults pause-host":       "did you mean pause?",
+		"--faults crash,move-slot":  "move-slot: it needs a Redis Cluster",
+		"--nodes 5":                 "--nodes needs --lock",
+		"--lock sentinel --nodes 3": "sentinel has its own nodes",
+		"--lock ./absent":           "cannot start your adapter",
 	} {
 		command(t, append([]string{"versus", "--results", t.TempDir()}, strings.Fields(args)...)...).expect(t, results.ExitUsage, says)
 	}

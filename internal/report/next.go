@@ -1,9 +1,7 @@
 package report
 
 import (
-	"regexp"
 	"strconv"
-	"strings"
 
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/program"
@@ -23,23 +21,20 @@ func (d *Digest) nextStep() string {
 	return advise
 }
 
-// nodesPrefix matches a quoted lock that begins with its nodes, for which explore has a flag.
-var nodesPrefix = regexp.MustCompile(`^'nodes=(\d) (.*)`)
-
 // exploreCommand returns the command that searches the schedules of the lock of --lock. It returns "" if
 // there is no single such lock on independent Redis nodes.
 func (d *Digest) exploreCommand() string {
-	var quoted []string
+	var texts []string
 	for _, t := range d.Runs {
-		if _, lock, ok := strings.Cut(t.Repeat, " --lock "); ok && t.Lock != "" {
+		if t.Lock != "" {
 			if _, err := strconv.Atoi(t.layout()); err != nil { // only independent nodes are a number
 				return ""
 			}
-			quoted = appendNew(quoted, lock)
+			texts = appendNew(texts, t.Lock)
 		}
 	}
-	if len(quoted) != 1 {
+	if len(texts) != 1 {
 		return ""
 	}
-	return program.OutsideContainers() + " explore --lock " + clean.Line(nodesPrefix.ReplaceAllString(quoted[0], "'$2 --nodes $1"), maxWords)
+	return program.OutsideContainers() + " explore --lock " + clean.Line(program.Quote(texts[0]), maxWords)
 }

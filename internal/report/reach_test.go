@@ -62,9 +62,9 @@ func TestAnswerNamesTopology(t *testing.T) {
 func TestOwnLockPointsToExplore(t *testing.T) {
 	for nodes, want := range map[string]bool{"1": true, "5": true, `"sentinel"`: false} {
 		run := paused("mine", "a", checker.Safe)
-		run.Lock, run.Repeat = "python3 mine.py", "./chaos run single/a --lock 'nodes="+nodes+" python3 mine.py'"
+		run.Lock = "nodes=" + nodes + " python3 mine.py"
 		run.Manifest = &results.Manifest{Options: []byte(`{"lock":{"nodes":` + nodes + `}}`)}
-		if got := textOf(t, briefly, run); strings.Contains(got, "chaos explore --lock 'python3 mine.py' --nodes "+nodes) != want {
+		if got := textOf(t, briefly, run); strings.Contains(got, "chaos explore --lock '"+run.Lock+"'") != want {
 			t.Errorf("nodes %s: %s", nodes, got)
 		}
 	}

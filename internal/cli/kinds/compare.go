@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/commands/explore"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/report"
@@ -59,10 +60,10 @@ func findEvidence(failures []report.Failure, part, whole *results.Result) {
 // PartLike returns the first part of r that answers the same question as another one, or nil. The name of a search
 // lacks the values of its adapter, and an earlier release had them in it. So its lock counts before its name.
 func PartLike(r, other *results.Result) *results.Result {
-	lock := strings.Join(locksOf(other.Call), "")
+	lock := strings.Join(lockspec.InCall(other.Call), "")
 	sameName := func(p *results.Result) bool { return p.Kind == results.KindRun || p.Title() == other.Title() }
 	sameLock := func(p *results.Result) bool {
-		return p.Kind == results.KindExplore && other.Name != "" && redact.Lock(lock) != lock && slices.Equal(locksOf(p.Call), locksOf(other.Call))
+		return p.Kind == results.KindExplore && other.Name != "" && redact.Lock(lock) != lock && slices.Equal(lockspec.InCall(p.Call), lockspec.InCall(other.Call))
 	}
 	for _, fits := range []func(*results.Result) bool{func(p *results.Result) bool { return sameLock(p) && sameName(p) }, sameLock, sameName} {
 		for _, p := range r.Leaves() {

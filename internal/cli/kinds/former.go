@@ -1,12 +1,12 @@
 package kinds
 
 import (
-	"encoding/csv"
+	"cmp"
 	"maps"
 	"slices"
-	"strings"
 
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/lazy"
@@ -65,7 +65,7 @@ func newNames(r *results.Result) map[string]string {
 	if r.Kind != results.KindHammer && r.Kind != results.KindVersus {
 		return nil
 	}
-	names, saved := namesOf(locksOf(r.Call)), wordOfName.FindAllString(r.Subject, -1)
+	names, saved := namesOf(lockspec.InCall(r.Call)), wordOfName.FindAllString(r.Subject, -1)
 	for former := range names {
 		if !slices.Contains(saved, former) {
 			return nil
@@ -76,12 +76,12 @@ func newNames(r *results.Result) map[string]string {
 
 // FormerNames maps the names that an earlier release would have given the adapters in a part of a result to today's.
 func FormerNames(whole, part *results.Result) map[string]string {
-	texts := locksOf(part.Call)
+	texts := lockspec.InCall(part.Call)
 	switch part.Kind {
 	case results.KindExplore: // the searches of a suite share their numbers
 		for _, p := range slices.Backward(whole.Leaves()[:slices.Index(whole.Leaves(), part)]) {
 			if p.Kind == part.Kind {
-				texts = append(locksOf(p.Call), texts...)
+				texts = append(lockspec.InCall(p.Call), texts...)
 			}
 		}
 	case results.KindRun:
@@ -100,16 +100,16 @@ func FormerNames(whole, part *results.Result) map[string]string {
 }
 
 // namesOf maps the former names of some locks to today's, if they differ.
-func namesOf(locks []string) map[string]string {
+func namesOf(texts []string) map[string]string {
 	names := map[string]string{}
 	var former, today []string // with their settings, because only equal columns get a number
-	for _, text := range locks {
-		bare, settings := column.SplitSettings(text)
-		l, err := scenario.ParseLock(bare)
-		if err != nil || l.Title() != "" {
+	for _, text := range texts {
+		spec, _ := lockspec.Parse(text) // a damaged text names no adapter
+		if !spec.IsCommand() {
 			continue
 		}
-		variant := " " + string(l.Layout) + strings.Join(settings, ":")
+		l := scenario.Lock{System: locks.External, Command: spec.Command}
+		variant := " " + cmp.Or(spec.Nodes(), "1") + spec.OwnSettings().String()
 		was := scenario.Numbered(l.FormerName(), func(name string) bool { return slices.Contains(former, name+variant) })
 		is := scenario.Numbered(l.Name(), func(name string) bool { return slices.Contains(today, name+variant) })
 		former, today = append(former, was+variant), append(today, is+variant)
@@ -118,18 +118,4 @@ func namesOf(locks []string) map[string]string {
 		}
 	}
 	return names
-}
-
-// locksOf returns the values of --locks and --lock, in the order of their columns.
-func locksOf(call []string) []string {
-	var listed, own []string
-	for _, arg := range call {
-		switch flag, value, _ := strings.Cut(arg, "="); flag {
-		case "--locks":
-			listed, _ = csv.NewReader(strings.NewReader(value)).Read() // a damaged list names no lock
-		case "--lock":
-			own = append(own, value)
-		}
-	}
-	return append(listed, own...)
 }

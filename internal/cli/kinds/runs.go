@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/report/page"
@@ -41,7 +42,7 @@ func readSummary(text []byte) (*results.Result, error) {
 	r.EndsWith(sum.ExitCode)
 	for _, a := range sum.Runs {
 		r.Page = page.File
-		r.Lock = cmp.Or(r.Lock, redact.Lock(results.Unversioned(a.Lock))) // the canary keeps its own lock
+		r.Lock = cmp.Or(r.Lock, redact.Lock(lockspec.Unversioned(a.Lock))) // the canary keeps its own lock
 		if a.Trust != nil && a.Trust.Missing != "" {
 			r.Lacks(a.Trust.Missing)
 		}

@@ -11,15 +11,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/shlex"
-
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/hostcmd"
 	"lockchaos/internal/commands/explore"
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/inventory"
 	"lockchaos/internal/commands/versus"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
@@ -96,33 +94,32 @@ func hasName(name string) func(scenario.Search) bool {
 // filesBeside returns the locks with the path of each config= relative to the suite, and see commandBeside.
 func filesBeside(suite *scenario.Suite, locks []string) (all []string) {
 	for _, text := range locks {
-		settings := strings.Split(text, ":")
-		for i, setting := range settings {
-			if path, isFile := strings.CutPrefix(setting, "config="); isFile && path != "" {
-				settings[i] = "config=" + suite.Beside(path)
+		if spec, err := lockspec.Parse(text); err == nil { // the plan reports a wrong lock
+			for i, s := range spec.Settings {
+				if s.Name == lockspec.Config && s.Value != "" {
+					spec.Settings[i].Value = suite.Beside(s.Value)
+				}
 			}
+			text = spec.String()
 		}
-		all = append(all, commandBeside(suite, strings.Join(settings, ":")))
+		all = append(all, commandBeside(suite, text))
 	}
 	return all
 }
 
 // commandBeside lets the command of a lock use the files next to the suite, if the working folder lacks them.
 func commandBeside(suite *scenario.Suite, text string) string {
-	bare, settings := column.SplitSettings(text)
-	if l, err := scenario.ParseLock(bare); err != nil || hostcmd.FitsHere(l.Command) {
+	spec, _ := lockspec.Parse(text) // the plan reports a wrong lock
+	if !spec.IsCommand() || hostcmd.FitsHere(spec.Command) {
 		return text
 	}
-	command, _, _ := strings.Cut(bare, ":nodes=")
-	words, _ := shlex.Split(command) // ParseLock has checked the quotes
-	for i, word := range words {
+	return spec.WithWords(func(word string) string {
 		_, missing := os.Stat(word)
 		if _, err := os.Stat(suite.Beside(word)); missing != nil && err == nil && strings.ContainsAny(word, "./") {
-			word = suite.Beside(word)
+			return suite.Beside(word)
 		}
-		words[i] = program.Quote(word)
-	}
-	return strings.Join(append([]string{strings.Join(words, " ") + bare[len(command):]}, settings...), ":")
+		return word
+	}).String()
 }
 
 // checkCommand gives no advice to start anew, because the author of a suite has a lock already.

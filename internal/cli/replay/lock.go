@@ -2,6 +2,7 @@ package replay
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"lockchaos/internal/cli/failure"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/program"
@@ -42,14 +44,13 @@ func (r *Replay) NameLibrary(m *results.Manifest) {
 	if m.Adapter != nil {
 		fmt.Fprintf(r.Out, "The saved run had %s.\n", strings.Join(m.Adapter, ", "))
 	}
-	command := failure.Command(m)
-	library, _ := libraries.OfCommand(command)
+	library, _ := libraries.OfCommand(failure.Command(m))
 	if library == nil {
 		return
 	}
 	fmt.Fprintf(r.Out, "The saved run had %s.\n", library)
-	if lock, err := scenario.Choose(r.Lock, nil, ""); err == nil {
-		r.Lock = lock.PreferKind(command[len(command)-1]).Text
+	if lock, err := scenario.Choose(r.Lock, map[string]any{lockspec.Kind: library.Form()}, ""); err == nil { // it may name a kind, or lack this one
+		r.Lock = lock.Spec.String()
 	}
 }
 
@@ -69,15 +70,10 @@ func (s *Saved) ReplaceLock(text string) error {
 	return nil
 }
 
-func isLock(name string) bool {
-	_, err := scenario.Choose(name, nil, "")
-	return err == nil
-}
-
 func withLock(s *scenario.Scenario, text string) (*scenario.Scenario, error) {
 	old := s.Lock
 	l, err := scenario.Choose(text, nil, "")
-	if name, _, hasSettings := strings.Cut(text, ":"); err != nil && hasSettings && isLock(name) {
+	if errors.Is(err, scenario.ErrServerSetting) {
 		return nil, fmt.Errorf("--lock %s: these settings change the faults, too. Compare both with %s versus --locks %s,%[1]s", text, program.Name(), old.System)
 	}
 	if err != nil {
@@ -85,13 +81,21 @@ func withLock(s *scenario.Scenario, text string) (*scenario.Scenario, error) {
 	}
 	l = l.PreferNodes(string(old.Layout))
 	next := *s
-	switch {
-	case l.System != old.System:
-		return s.WithLock(l.Text)
-	case l.System != locks.External:
-	case l.Layout != cmp.Or(old.Layout, "1"):
-		return nil, fmt.Errorf("%s does not run on the nodes of the saved run (%s)", l.Text, cmp.Or(old.Layout, "1"))
-	default:
+	if l.System != old.System {
+		return s.WithLock(l.Spec.String())
+	}
+	next.Lock.Layout = cmp.Or(l.Layout, old.Layout)
+	options := old.Map()
+	if old.Wait > 0 { // the saved lock keeps ignoring the answer
+		options["wait_checked"] = old.WaitChecked
+	}
+	if err := cmp.Or(next.Lock.Configure(l.Spec.OwnSettings(), options), next.Lock.Check(next.Lock.Topology())); err != nil {
+		return nil, fmt.Errorf("--lock %s: %w", text, err)
+	}
+	if !next.Lock.HasServersOf(old) {
+		return nil, fmt.Errorf("%s does not run on the nodes of the saved run (%s)", l.Spec, cmp.Or(string(old.Layout), strings.Join(s.DataNodes(), ", ")))
+	}
+	if l.System == locks.External {
 		next.Lock.Command, next.Lock.Key, next.Lock.Settings = l.Command, cmp.Or(l.Key, old.Key), map[string]any{}
 		maps.Copy(next.Lock.Settings, old.Settings)
 		maps.Copy(next.Lock.Settings, l.Settings)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/commands/explore"
+	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/libraries/bugs"
 )
 
@@ -16,7 +17,8 @@ func KnownBugs(w io.Writer, command []string, nodes int) {
 	if len(all) == 0 {
 		return
 	}
-	fmt.Fprintf(w, "Known bugs of %s (the search has not started yet):\n", strings.Replace(command[2], "@", " ", 1))
+	host, _ := libraries.OfCommand(command) // only a library has known bugs
+	fmt.Fprintf(w, "Known bugs of %s %s (the search has not started yet):\n", host.Library().Name, host.Version())
 	for _, b := range all {
 		line := b.Name() + ": " + strings.TrimSuffix(b.Summary, ".")
 		if b.Condition != "" {

@@ -3,13 +3,13 @@ package explore
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"lockchaos/internal/commands/explore/cause"
 	"lockchaos/internal/commands/explore/search"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/gate"
 )
@@ -28,13 +28,7 @@ func (o Options) lookUp(found *search.Report) {
 // versionWithout returns the newest version that we ran, if it is newer and the record has no such bug for it.
 func (o Options) versionWithout(command []string, bug string) string {
 	library, _ := libraries.OfCommand(command) // the search has checked it
-	if library == nil || library.Newer() == "" {
-		return ""
-	}
-	newest := slices.Clone(command)
-	name, _, _ := strings.Cut(command[2], "@")
-	newest[2] = name + "@" + library.Newer()
-	if o.Known(newest, bug) != nil {
+	if library == nil || library.Newer() == "" || o.Known(library.At(library.Newer()).Command(), bug) != nil {
 		return ""
 	}
 	return library.Newer()
@@ -59,13 +53,8 @@ func (o Options) tryRemedies(ctx context.Context, site *site, found *search.Repo
 
 // trial returns what an option does to the harm of a bug, or "" if its schedules cannot tell.
 func (o Options) trial(ctx context.Context, site *site, found *search.Report, bug, option string) string {
-	name, value, _ := strings.Cut(option, "=")
 	lock, _ := scenario.Choose(o.Lock, o.Settings, "") // the search has checked it
-	lock, err := lock.Set(name, value)
-	if err != nil {
-		return ""
-	}
-	o.Lock, o.Settings = lock.Text, nil
+	o.Lock, o.Settings = lock.Spec.With(lockspec.ParseSettings(option)...).String(), nil
 	o.TTL, o.Accept = found.Subject.TTL, ""
 	plan, err := o.plan()
 	library, _ := libraries.OfCommand(plan.Subject.Command)

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/program"
 	"lockchaos/workloads/workload"
@@ -56,7 +57,7 @@ func (p *Plan) addLocks(o Options) (err error) {
 	for i, l := range p.locks {
 		l.name, l.series, l.isBeside = nameOf(l), l.LastingLabel(columns), i < o.Beside
 		l.skipsMinority = l.System.Replicas > 0 && !namesMinority
-		l.hasOwnTimeouts = o.TTL != 0 || o.DownAfter != 0 || l.Theirs != nil || strings.Contains(l.Text, "down_after=")
+		l.hasOwnTimeouts = o.TTL != 0 || o.DownAfter != 0 || l.Theirs != nil || l.Spec.Settings.Has(lockspec.DownAfter)
 		if err := p.setGuards(l, l.Fenced || l.External()); err != nil { // Run finds out whether an external lock has tokens
 			return err
 		}
@@ -137,7 +138,7 @@ func (l *lock) isUsers() bool { return l.External() && l.Lock.Title() == "" }
 
 // exploreCommand returns "" if explore cannot give the lock the servers that it needs.
 func exploreCommand(l *lock) string {
-	command := program.OutsideContainers() + " explore --lock " + program.Quote(program.Line(l.Command))
+	command := program.OutsideContainers() + " explore --lock " + program.Quote(lockspec.OfCommand(l.Command).String())
 	switch on := l.target(); {
 	case on.HasVotes && on.IsRedis, l.IsPostgres():
 		return command + " --nodes " + string(l.Lock.Layout)

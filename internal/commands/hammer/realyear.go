@@ -3,7 +3,6 @@ package hammer
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/plural"
@@ -126,7 +126,7 @@ func (p *Plan) builtInLike(x *yearLock) (*year.Lab, error) {
 	case sys.Sentinels > 0:
 		text = "sentinel"
 	case sys.Nodes > 1:
-		text = fmt.Sprint("redlock:nodes=", sys.Nodes)
+		text = lockspec.Named("redlock", lockspec.Set(lockspec.Nodes, sys.Nodes)).String()
 	}
 	columns, err := column.Parse([]string{text}, p.year.servers)
 	if err == nil && x.followsSentinels() {

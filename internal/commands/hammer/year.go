@@ -5,7 +5,6 @@ import (
 	"context"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"lockchaos/checker"
@@ -13,6 +12,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -248,7 +248,7 @@ func (p *Plan) labOf(text string) (*year.Lab, error) {
 
 // labFor gives a lock the timers of Redis, and workers that neither collide on purpose nor have a fence.
 func (p *Plan) labFor(l *column.Column) (lab *year.Lab, err error) {
-	y, set, text := p.year, p.settings, l.Text
+	y, set, given := p.year, p.settings, l.Spec.Settings
 	set.LeastWork, set.MostWork = y.LeastWork, y.MostWork
 	l.Setup.StockTimers = l.System.Sentinels > 0
 	s := l.Scenario()
@@ -261,7 +261,7 @@ func (p *Plan) labFor(l *column.Column) (lab *year.Lab, err error) {
 	s.Deadline = locks.Duration(maxFor)
 	s.Expect = map[string]scenario.Expect{workload.None: {Outcome: scenario.AnyOutcome}}
 	lab = &year.Lab{Lock: l, Managed: y.Managed, Rest: y.Rest, Keys: y.Keys, Seed: set.Seed, Run: y.simulate}
-	isStock := l.Stock && (l.Theirs == nil || strings.HasSuffix(text, ":stock")) && y.servers.Persistence == "" && !strings.Contains(text, ":persistence=")
+	isStock := l.Stock && (l.Theirs == nil || given[len(given)-1].Name == lockspec.Stock) && y.servers.Persistence == "" && given.Value(lockspec.Persistence) == ""
 	lab.HasSnapshots = isStock || l.Setup.Persistence == cluster.PersistSnapshots
 	lab.Scenario, err = column.AsSaved(&s)
 	if err != nil {

@@ -6,18 +6,18 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"lockchaos/internal/commands/inventory/manifests"
 	catalogue "lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 )
 
 // WithVersion adds to the name of a library the version that the code in a folder uses. Options may follow the
 // name, as in redisson:kind=fair. A file in place of the folder overrides the others beside it.
 func WithVersion(lock, folder string) (string, error) {
-	name, _, _ := strings.Cut(lock, ":")
+	spec, _ := lockspec.Parse(lock) // a wrong text names no library
 	all := catalogue.Installable()
-	i := slices.IndexFunc(all, func(l catalogue.Library) bool { return l.Name == name })
+	i := slices.IndexFunc(all, func(l catalogue.Library) bool { return l.Name == spec.Release() })
 	if i < 0 {
 		return "", fmt.Errorf("the lock %q is not the bare name of a library: write only the name, such as redis-py", lock)
 	}
@@ -26,9 +26,7 @@ func WithVersion(lock, folder string) (string, error) {
 		return "", err
 	}
 	l := all[i]
-	_, kind, _ := strings.Cut(lock, ":kind=")
-	kind, _, _ = strings.Cut(kind, ":")
-	l.Packages = append([]string{l.PackageOf(kind)}, l.Packages[1:]...)
+	l.Packages = append([]string{l.PackageOf(spec.Settings.Value(lockspec.Kind))}, l.Packages[1:]...)
 	tree := manifests.New(os.DirFS(root))
 	info, err := os.Stat(folder)
 	isFile := err == nil && !info.IsDir()
@@ -41,7 +39,7 @@ func WithVersion(lock, folder string) (string, error) {
 	}
 	switch v.Precision {
 	case manifests.Exact, manifests.Declared: // the result names the version that was tested
-		return name + "@" + v.Text + lock[len(name):], nil
+		return spec.WithVersion(v.Text).String(), nil
 	case manifests.NotFound:
 		if isFile {
 			return "", fmt.Errorf("%s does not name the package %s: name the manifest that does, or its folder", folder, l.Packages[0])

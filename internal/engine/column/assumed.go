@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/protocol/redisconf"
 )
 
@@ -35,7 +36,7 @@ func (t *Theirs) memory() (limit, policy string) {
 }
 
 // isAssumed reports whether neither the user nor this program has chosen the value of a setting.
-func (c *Column) isAssumed(name string, chosen []string) bool {
+func (c *Column) isAssumed(name string, chosen lockspec.Settings) bool {
 	hardens := []string{redisconf.Policy, redisconf.MinReplicas, redisconf.MaxLag}
 	switch {
 	case !c.Theirs.lacks(name), c.isFromFlag(name), ofOurSentinels[name] != "", name == redisconf.ClusterEnabled:
@@ -44,10 +45,10 @@ func (c *Column) isAssumed(name string, chosen []string) bool {
 		return false
 	case c.Hardened && slices.Contains(hardens, name):
 		return false
-	case c.Hardened && ownNames[name] == "persistence" && c.System.Nodes == 1 && c.System.Replicas == 0:
+	case c.Hardened && lockspec.OwnName(name) == lockspec.Persistence && c.System.Nodes == 1 && c.System.Replicas == 0:
 		return false
 	}
-	return valuesOf(chosen, ownNames[name]) == nil
+	return chosen.Values(lockspec.OwnName(name)) == nil
 }
 
 // AssumedOf returns the assumed lines of some settings. t may be nil.

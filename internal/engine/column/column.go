@@ -13,6 +13,8 @@ import (
 
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
+	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario"
 )
 
@@ -46,8 +48,9 @@ type Column struct {
 
 	// A column that was read from JSON lacks the fields below.
 
-	// Text is the column as the user wrote it.
-	Text string `json:"-"`
+	// Text is the column as the user wrote it, and Spec the same in its parts.
+	Text string        `json:"-"`
+	Spec lockspec.Spec `json:"-"`
 	// Lock is the lock of its scenarios, and System has the servers of that lock.
 	Lock   scenario.Lock `json:"-"`
 	System locks.System  `json:"-"`
@@ -63,7 +66,7 @@ type Column struct {
 // The variants that are no list of settings.
 const (
 	Plain    = "plain"
-	Hardened = "hardened"
+	Hardened = lockspec.Hardened
 )
 
 // Parse reads the texts of --locks. Its errors are the user's. It expects settings that have passed Check.
@@ -98,21 +101,24 @@ func Parse(texts []string, s Settings) ([]*Column, error) {
 // maxName leaves room for the longest row in the name of a scenario.
 const maxName = 60
 
-// parse reads LOCK[:hardened][:NAME=VALUE]…. See scenario.ParseLock for LOCK.
 func parse(text string, s Settings) (*Column, error) {
-	bare, chosen := SplitSettings(text)
-	lock, err := scenario.ParseLock(bare)
+	spec, err := lockspec.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	chosen := spec.OwnSettings()
+	lock, err := scenario.BareLock(spec)
 	if err != nil {
 		return nil, err
 	}
 	lock.TTL = locks.Duration(s.TTL)
-	lock.Standby = lock.Topology().Service == cluster.KindPostgres && !slices.Contains(chosen, "standby=false")
+	lock.Standby = lock.Topology().Service == cluster.KindPostgres && chosen.Value("standby") != "false"
 	sys := lock.Topology()
 	if sys.Service != "" && s.TTL%time.Second != 0 {
 		return nil, fmt.Errorf("%s needs a --ttl in whole seconds, not %s", lock.Name(), s.TTL)
 	}
 	c := &Column{
-		Head: lock.Name(), Command: lock.Command, Text: text, Lock: lock, System: sys, settings: s, Changed: len(chosen) > 0,
+		Head: lock.Name(), Command: lock.Command, Text: text, Spec: spec, Lock: lock, System: sys, settings: s, Changed: len(chosen) > 0,
 	}
 	if err := c.configure(chosen); err != nil {
 		return nil, fmt.Errorf("the lock %s: %w", text, err)
@@ -123,8 +129,9 @@ func parse(text string, s Settings) (*Column, error) {
 	c.Name = scenario.Word(strings.Join(append([]string{lock.Name()}, shown(chosen)...), "-"))
 	c.Name = c.Name[:min(len(c.Name), maxName)]
 	c.Variant = strings.Join(shown(chosen), ":")
-	if lock.Title() != "" {
-		c.nameLibrary(bare, shown(chosen))
+	if library, _ := libraries.OfCommand(lock.Command); library != nil { // its head has the version, also if the user named none
+		_, options := spec.Settings.Split()
+		c.Head, c.Variant = library.Release(), cmp.Or(strings.Join(append(options.Strings(), shown(chosen)...), ":"), Plain)
 	} else if c.Variant == "" && c.CanHarden() {
 		c.Variant = Plain
 	}
@@ -133,12 +140,6 @@ func parse(text string, s Settings) (*Column, error) {
 	}
 	c.addOptions()
 	return c, nil
-}
-
-// nameLibrary heads the column with the library and its version, also if the user named none.
-func (c *Column) nameLibrary(text string, chosen []string) {
-	c.Head, _, _ = strings.Cut(c.Lock.Title(), ",")
-	c.Variant = cmp.Or(strings.Join(append(strings.Split(text, ":")[1:], chosen...), ":"), Plain)
 }
 
 // addOptions adds our token, unless the column says otherwise.

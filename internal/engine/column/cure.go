@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/text/lazy"
 )
 
@@ -102,21 +102,12 @@ var version = lazy.Compile(`^\d+(\.\d+)+`)
 
 // forVersion returns the cure for the version in the name of a client. An unknown version gets the snippet, with Since.
 func (c Cure) forVersion(client string) Cure {
-	own := numbersOf(client[strings.LastIndex(client, " ")+1:])
-	if c.harm == "" || own == nil || slices.Compare(own, numbersOf(c.Since)) >= 0 {
+	own := version.FindString(client[strings.LastIndex(client, " ")+1:])
+	if c.harm == "" || own == "" || !libraries.IsOlder(own, c.Since) {
 		return c
 	}
 	otherwise := fmt.Sprintf("%s Upgrade to %s or later, and then take the snippet from %s", c.harm, c.Since, Manual)
 	return Cure{Advice: Advice{Client: c.Client, Against: c.Against, Otherwise: otherwise}}
-}
-
-func numbersOf(text string) (numbers []int) {
-	for part := range strings.SplitSeq(version.FindString(text), ".") {
-		if n, err := strconv.Atoi(part); err == nil {
-			numbers = append(numbers, n)
-		}
-	}
-	return numbers
 }
 
 // CuresOf returns the cures of a client, which may have the name that it tells a server, such as "ioredis 5.8.2".
@@ -150,24 +141,18 @@ func (c *Column) Trouble() string {
 func (c *Column) Cures(against string) (all []Cure) {
 	for _, cure := range CuresOf(WithVersion(c.Client, c.Lock.Title()), against) {
 		switch isRecipe := against == LostMinority; {
-		case isRecipe && c.Lock.Breaker, cure.breaks != "" && strings.HasPrefix(c.Text, cure.breaks):
+		case isRecipe && c.Lock.Breaker, cure.breaks != "" && cure.breaks == c.Spec.Name:
 		case cure.Settings == nil, isRecipe && c.External(): // only the built-in lock has the recipe
 			all = append(all, cure)
 		default:
-			cure.Lock = withSettings(c.Text, cure.Settings)
-			if _, err := parse(cure.Lock, c.settings); err == nil && cure.Lock != c.Text {
+			further := slices.DeleteFunc(lockspec.ParseSettings(cure.Settings...), func(s lockspec.Setting) bool { return slices.Contains(c.Spec.Settings, s) })
+			cure.Lock = c.Spec.With(further...).String()
+			if _, err := parse(cure.Lock, c.settings); err == nil && len(further) > 0 {
 				all = append(all, cure)
 			}
 		}
 	}
 	return all
-}
-
-// withSettings returns the text of a lock with settings, in place of those of the same names.
-func withSettings(text string, settings []string) string {
-	parts := strings.Split(text, ":")
-	isIn := func(setting string) bool { return slices.Contains(parts[1:], setting) }
-	return strings.Join(append(parts[:1:1], merged(parts[1:], slices.DeleteFunc(slices.Clone(settings), isIn)...)...), ":")
 }
 
 func (c *Column) client() string {

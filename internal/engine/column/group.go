@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/protocol/redisconf"
 	"lockchaos/internal/text/plural"
 )
@@ -26,7 +27,7 @@ type Group struct {
 const ourSentinels, ourQuorum = 3, 2
 
 // theirGroup returns nil if the user's servers fail over as ours do.
-func (c *Column) theirGroup(chosen []string) *Group {
+func (c *Column) theirGroup(chosen lockspec.Settings) *Group {
 	var g Group
 	conf := c.Theirs.wanted
 	if c.System.Sentinels > 0 {
@@ -39,7 +40,7 @@ func (c *Column) theirGroup(chosen []string) *Group {
 		} else {
 			g.Sentinels = 0
 		}
-		g.HasNoReplica = conf[redisconf.Replicas] == "0" && valuesOf(chosen, replicaCount) == nil
+		g.HasNoReplica = conf[redisconf.Replicas] == "0" && chosen.Values(lockspec.Replicas) == nil
 	}
 	switch {
 	case c.System.Sentinels > 0 && conf[redisconf.ReplicaPriority] == "0":

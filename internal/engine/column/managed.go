@@ -1,10 +1,7 @@
 package column
 
 import (
-	"errors"
-	"fmt"
 	"maps"
-	"strconv"
 	"time"
 
 	"lockchaos/internal/cluster"
@@ -22,22 +19,6 @@ type Address struct {
 	NoWait bool `json:"no_wait,omitempty"`
 }
 
-const (
-	onManaged  = nodeCount + "=" + string(scenario.LayoutManaged)
-	gapName    = "gap"
-	lagName    = "lag"
-	noWaitName = "no_wait"
-)
-
-// putBehindAddress moves a lock for one Redis to a primary with a replica.
-func (c *Column) putBehindAddress() error {
-	if !c.Lock.OnOneRedis() && !c.System.OneAddress {
-		return fmt.Errorf("%s: only a lock for one Redis can run behind one address, but this lock uses %s", onManaged, topology(c.System))
-	}
-	c.Lock.Layout = scenario.LayoutManaged
-	return nil
-}
-
 // managedSetup gives the servers the defaults of managed services. A gap as long as the lease would hide a lost lock.
 func (c *Column) managedSetup() {
 	c.Setup.Address = &Address{Gap: (c.settings.TTL / 4).Round(time.Millisecond), Lags: true}
@@ -46,18 +27,6 @@ func (c *Column) managedSetup() {
 		c.Setup.Eviction, c.Setup.NoEviction = cluster.EvictVolatile, false
 	}
 	c.KeepOwnTimeouts()
-}
-
-func (a *Address) set(name, value string) (err error) {
-	if name == gapName {
-		a.Gap, err = timeBetween(value, time.Millisecond, MaxTime)
-		return err
-	}
-	flag := map[string]*bool{lagName: &a.Lags, noWaitName: &a.NoWait}[name]
-	if *flag, err = strconv.ParseBool(value); err != nil {
-		return errors.New("expected true or false")
-	}
-	return nil
 }
 
 // KeepOwnTimeouts tells the host of a library to keep the default timeouts, tries and pool of its client. They decide how

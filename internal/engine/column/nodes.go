@@ -1,68 +1,52 @@
 package column
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario"
 )
 
 // This file turns a lock and --nodes 1,sentinel,5 into one column for each entry of --nodes.
 
-// OnNodes returns a text for each lock on each of some nodes, as in "1,sentinel,5". A built-in lock keeps its own
-// servers, so at least one lock must be an adapter or a library.
+// OnNodes returns a text for each lock on each of some nodes, as in "1,sentinel,5". Beside an adapter or a library, a
+// built-in lock keeps its own servers, unless they are managed ones. Beside Redlock, so does any other built-in lock.
 func OnNodes(texts []string, nodes string) (all []string, err error) {
-	var refusal error
-	hasMoved := false
-	for _, text := range texts {
-		bare, chosen := SplitSettings(text)
+	specs, ranks := make([]lockspec.Spec, len(texts)), make([]int, len(texts))
+	for i, text := range texts {
+		if specs[i], err = lockspec.Parse(text); err != nil {
+			return nil, err
+		}
+		ranks[i] = claimToNodes(specs[i])
+	}
+	for i, spec := range specs {
 		for layout := range strings.SplitSeq(nodes, ",") {
-			moved, err := onLayout(bare, strings.TrimSpace(layout))
-			if errors.Is(err, errBuiltIn) {
-				refusal = fmt.Errorf("%s %w", bare, err)
-				all = append(all, text)
+			if layout = strings.TrimSpace(layout); layout != lockspec.Managed && ranks[i] < slices.Max(ranks) {
+				all = append(all, texts[i])
 				break
 			}
+			moved, err := scenario.OnNodes(spec, layout)
 			if err != nil {
 				return nil, err
 			}
-			hasMoved = true
-			all = append(all, strings.Join(append([]string{moved}, chosen...), ":"))
+			all = append(all, moved.String())
 		}
-	}
-	if !hasMoved {
-		return nil, refusal
 	}
 	return all, nil
 }
 
-var errBuiltIn = errors.New("has its own nodes: only an adapter or a library can choose them")
-
-func onLayout(bare, layout string) (string, error) {
-	lock, err := scenario.ParseLock(bare)
-	if err != nil {
-		return "", err
+// claimToNodes is the higher, the more kinds of servers a lock can run on.
+func claimToNodes(spec lockspec.Spec) int {
+	if spec.IsCommand() || spec.IsLibrary() {
+		return 2
 	}
-	moved, err := scenario.OnNodes(bare, layout)
-	if isBuiltIn := lock.Title() == "" && !strings.ContainsAny(bare, "./ "); err != nil && isBuiltIn {
-		return "", errBuiltIn
+	if sys, _ := locks.Find(spec.Name); sys.OnThree { // a bundled adapter is no system
+		return 1
 	}
-	if err != nil {
-		return "", err
-	}
-	return moved, CheckLayout(moved, layout)
-}
-
-// CheckLayout returns an error if the text of a lock names other nodes than a flag has asked for.
-func CheckLayout(text, layout string) error {
-	lock, err := scenario.ParseLock(text)
-	if err == nil && lock.Layout != "" && string(lock.Layout) != layout {
-		return fmt.Errorf("%s, but the lock says nodes=%s: name its servers only once", layout, lock.Layout)
-	}
-	return err
+	return 0
 }
 
 // Place names the servers of a user's adapter. It is "" for any other lock, which says so itself.
@@ -70,7 +54,7 @@ func (c *Column) Place() string {
 	layout := string(c.Lock.Layout)
 	_, err := strconv.Atoi(layout)
 	switch {
-	case !c.External() || c.Lock.Title() != "" || !strings.ContainsAny(c.Text, "./ "):
+	case !c.Spec.IsCommand():
 		return ""
 	case layout == "1":
 		return "one Redis"

@@ -2,18 +2,15 @@ package column
 
 import (
 	"cmp"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
-	"lockchaos/internal/client/locks"
+	"lockchaos/internal/client/locks/size"
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/protocol/redisconf"
 	"lockchaos/internal/text/nearest"
 )
@@ -46,66 +43,9 @@ func (s Setup) appends() bool {
 	return s.Persistence == cluster.PersistEverySec || s.Persistence == cluster.PersistAlways
 }
 
-var setupNames = []string{Hardened, "persistence", "restart_delay", "min_replicas", "down_after", "pause_writes", gapName, lagName, noWaitName}
-
-// SplitSettings returns the text for scenario.ParseLock, and the settings that it does not know: those of the
-// servers, and the options of a built-in lock.
-func SplitSettings(text string) (lock string, chosen []string) {
-	parts := strings.Split(text, ":")
-	rest := parts[:1:1]
-	for _, part := range parts[1:] {
-		if name, _, _ := strings.Cut(part, "="); slices.Contains(setupNames, name) || name == replicaCount || part == onManaged || describesRedis(part) {
-			chosen = append(chosen, part)
-		} else {
-			rest = append(rest, part)
-		}
-	}
-	lock = strings.Join(rest, ":")
-	_, isLibrary := scenario.WithOptions(lock, nil)
-	isCommand := strings.ContainsAny(parts[0], "./ ")
-	if isLibrary || isCommand {
-		return lock, chosen
-	}
-	return parts[0], parts[1:]
-}
-
-// names reports whether a setting was chosen, also under a name of Redis.
-func names(chosen []string, name string) bool {
-	return slices.ContainsFunc(chosen, func(s string) bool { return nameIn(s) == name || ownNames[nameIn(s)] == name })
-}
-
-// checkNames refuses a setting that the column lacks, or has twice.
-func (c *Column) checkNames(chosen []string) error {
-	known := c.settingNames()
-	for i, setting := range chosen {
-		_, value, _ := strings.Cut(setting, "=")
-		name, earlier := nameIn(setting), chosen[:i]
-		isWord := name == Hardened || name == stock
-		switch {
-		case len(known) == 0:
-			return fmt.Errorf("%s: this lock has no settings", setting)
-		case !slices.Contains(known, name):
-			return fmt.Errorf("unknown setting %q%s", name, nearest.Instead(name, known))
-		case isWord && value != "":
-			return fmt.Errorf("%s: expected no value", setting)
-		case !isWord && value == "" && name != redisconf.Save:
-			return fmt.Errorf("%s: expected NAME=VALUE", setting)
-		case name != configFile && names(earlier, name), valuesOf(earlier, ownNames[name]) != nil:
-			return fmt.Errorf("%s is given twice", name)
-		}
-	}
-	return nil
-}
-
 // configure applies the settings of a column. Each of them wins over hardened.
-func (c *Column) configure(chosen []string) (err error) {
-	if slices.Contains(chosen, onManaged) {
-		if err := c.putBehindAddress(); err != nil {
-			return err
-		}
-		c.System = c.Lock.Topology()
-	}
-	if err := c.checkNames(chosen); err != nil {
+func (c *Column) configure(chosen lockspec.Settings) (err error) {
+	if err := chosen.CheckNames(c.settingNames()); err != nil {
 		return err
 	}
 	c.Theirs, err = readTheirs(chosen)
@@ -115,24 +55,25 @@ func (c *Column) configure(chosen []string) (err error) {
 	if c.Theirs != nil {
 		c.Theirs.isManaged = c.System.OneAddress
 	}
-	if err := c.resize(chosen); err != nil {
+	if c.Theirs != nil && c.System.Sentinels > 0 {
+		c.Lock.Replicas = min(c.Theirs.wanted.Number(redisconf.Replicas), size.MostReplicas)
+	}
+	c.Hardened = chosen.Has(Hardened)
+	c.Stock = c.System.Service == "" && !c.External() && !c.Hardened
+	options := c.Lock.Map()
+	if usesRedsync(c.System) && c.hasStockClient(chosen) && chosen.Value("breaker") != "true" {
+		options["tries"] = redsyncTries
+	}
+	if err := c.Lock.Configure(chosen, options); err != nil {
 		return err
 	}
-	c.Stock = c.System.Service == "" && !c.External() && !names(chosen, Hardened)
+	c.System = c.Lock.Topology()
 	c.defaultSetup()
 	if c.System.OneAddress {
 		c.managedSetup()
 	}
-	options := map[string]any{}
-	if c.Lock.Standby {
-		options["standby"] = true
-	}
-	if usesRedsync(c.System) && c.hasStockClient(chosen) && !slices.Contains(chosen, "breaker=true") {
-		options["tries"] = redsyncTries
-	}
-	for _, setting := range slices.DeleteFunc(slices.Clone(chosen), describesRedis) {
-		name, value, _ := strings.Cut(setting, "=")
-		if err := c.set(name, value, options); err != nil {
+	for _, setting := range chosen {
+		if err := c.set(setting); err != nil {
 			return fmt.Errorf("%s: %w", setting, err)
 		}
 	}
@@ -140,36 +81,32 @@ func (c *Column) configure(chosen []string) (err error) {
 		c.harden(chosen, options)
 	}
 	for name, value := range c.advised() {
-		if !names(chosen, name) {
+		if !chosen.Has(name) {
 			options[name] = value
 		}
 	}
 	if err := c.completeSetup(chosen); err != nil {
 		return err
 	}
-	if c.Lock.Options, err = locks.FromMap(options); err != nil {
+	if err := c.Lock.SetOptions(options); err != nil {
 		return err
 	}
 	c.Lock.Breaker = c.Lock.Breaker || c.followsRecipe(chosen)
-	if c.Lock.Wait > 0 && !names(chosen, "wait_checked") { // WAIT protects nothing if its answer is ignored
-		c.Lock.WaitChecked = true
-	}
 	return c.Lock.Check(c.System)
 }
 
 // followsRecipe reports whether :hardened gives redsync our recipe. Any option that the recipe lacks keeps it away.
-func (c *Column) followsRecipe(chosen []string) bool {
+func (c *Column) followsRecipe(chosen lockspec.Settings) bool {
 	with := c.Lock.Options
 	with.Breaker = true
-	isChosen := func(name string) bool { return names(chosen, name) }
 	return c.Hardened && !c.hasStockClient(chosen) && with.Check(c.System) == nil &&
-		!slices.ContainsFunc([]string{"breaker", "context_timeout", "fail_fast", "clean_up"}, isChosen)
+		!slices.ContainsFunc([]string{"breaker", "context_timeout", "fail_fast", "clean_up"}, chosen.Has)
 }
 
 // completeSetup sets and checks what depends on several settings.
-func (c *Column) completeSetup(chosen []string) error {
+func (c *Column) completeSetup(chosen lockspec.Settings) error {
 	s := &c.Setup
-	if slices.Contains(chosen, "restart_delay="+AutoDelay) {
+	if chosen.Value(lockspec.RestartDelay) == AutoDelay {
 		s.RestartDelay = c.SafeDelay()
 	}
 	if s.MinReplicas == 0 {
@@ -213,83 +150,58 @@ func (c *Column) settingNames() []string {
 		all = append(all, Hardened)
 	}
 	if c.System.Service == "" {
-		all = append(all, "persistence", "restart_delay", stock, configFile, masterName)
+		all = append(all, lockspec.Persistence, lockspec.RestartDelay, lockspec.Stock, lockspec.Config, lockspec.Master)
 		all = append(all, redisconf.Names()...)
 	}
-	if c.System.OnThree || c.System.OneAddress || c.Lock.OnOneRedis() {
-		all = append(all, nodeCount)
-	}
 	if c.System.OneAddress {
-		all = append(all, gapName, lagName, noWaitName)
-	}
-	if c.System.Sentinels > 0 {
-		all = append(all, replicaCount)
+		all = append(all, lockspec.Gap, lockspec.Lag, lockspec.NoWait)
 	}
 	if c.System.Replicas > 0 {
-		all = append(all, "min_replicas")
+		all = append(all, lockspec.MinReplicas)
 	}
 	if c.failsOverByItself() || c.System.Elects {
-		all = append(all, "down_after")
+		all = append(all, lockspec.DownAfter)
 	}
 	if c.System.Sentinels > 0 {
-		all = append(all, "pause_writes")
+		all = append(all, lockspec.PauseWrites)
 	}
-	if !c.External() {
-		all = append(all, "watchdog")
-		all = append(all, slices.Sorted(maps.Keys(locks.Options{}.Effective(c.System)))...)
-	}
-	return all
+	return append(all, c.Lock.SettingNames()...)
 }
 
-func (c *Column) set(name, value string, options map[string]any) (err error) {
-	switch name {
-	case nodeCount, replicaCount: // see resize
-	case Hardened:
-		c.Hardened = true
-	case gapName, lagName, noWaitName:
-		return c.Setup.Address.set(name, value)
-	case "persistence":
-		c.Setup.Persistence = value
+// set applies one of our own settings of the servers, and ignores any other setting.
+func (c *Column) set(setting lockspec.Setting) (err error) {
+	switch s, value := &c.Setup, setting.Value; setting.Name {
+	case lockspec.Gap:
+		s.Address.Gap, err = timeBetween(value, time.Millisecond, MaxTime)
+	case lockspec.Lag:
+		s.Address.Lags, err = setting.Bool()
+	case lockspec.NoWait:
+		s.Address.NoWait, err = setting.Bool()
+	case lockspec.PauseWrites:
+		s.PauseWrites, err = setting.Bool()
+	case lockspec.Persistence:
+		s.Persistence = value
 		if !slices.Contains(persistences, value) {
 			return fmt.Errorf("%q%s", value, nearest.Instead(value, persistences))
 		}
-	case "pause_writes", "watchdog":
-		flag := map[string]*bool{"pause_writes": &c.Setup.PauseWrites, "watchdog": &c.Lock.Watchdog}[name]
-		if *flag, err = strconv.ParseBool(value); err != nil {
-			return errors.New("expected true or false")
-		}
-	case "restart_delay":
+	case lockspec.RestartDelay:
 		if value != AutoDelay {
-			c.Setup.RestartDelay, err = timeBetween(value, 0, MaxTime)
+			s.RestartDelay, err = timeBetween(value, 0, MaxTime)
 		}
-	case "down_after":
+	case lockspec.DownAfter:
 		most := MaxTime
 		if c.System.Elects {
 			most = cluster.LongestElection
 		}
-		c.Setup.DownAfter, err = timeBetween(value, cluster.DefaultDownAfter, most)
-	case "min_replicas":
+		s.DownAfter, err = timeBetween(value, cluster.DefaultDownAfter, most)
+	case lockspec.MinReplicas:
 		most := c.ReplicasEach()
-		c.Setup.MinReplicas, err = strconv.Atoi(value)
-		if err != nil || c.Setup.MinReplicas < 0 || c.Setup.MinReplicas > most {
+		s.MinReplicas, err = strconv.Atoi(value)
+		if err != nil || s.MinReplicas < 0 || s.MinReplicas > most {
 			return fmt.Errorf("expected 0 to %d", most)
 		}
-	default:
-		return setOption(options, name, value)
 	}
 	return err
-}
-
-func setOption(options map[string]any, name, text string) error {
-	var value any
-	if json.Unmarshal([]byte(text), &value) != nil || value == nil { // a time or a word
-		value = text
-	}
-	if _, err := locks.FromMap(map[string]any{name: value}); err != nil {
-		return fmt.Errorf("%q is not a valid value of %s", text, name)
-	}
-	options[name] = value
-	return nil
 }
 
 func timeBetween(text string, least, most time.Duration) (time.Duration, error) {
@@ -305,8 +217,7 @@ func (c *Column) failsOverByItself() bool { return c.System.Replicas > 0 && !c.S
 
 // ChangesServers reports whether the user has given the column a setting of its servers.
 func (c *Column) ChangesServers() bool {
-	_, chosen := SplitSettings(c.Text)
-	return slices.ContainsFunc(chosen, func(s string) bool { return slices.Contains(setupNames, nameIn(s)) || describesRedis(s) })
+	return slices.ContainsFunc(c.Spec.Settings, lockspec.Setting.ChangesServers)
 }
 
 // CanHarden reports whether the column accepts :hardened.
@@ -334,15 +245,15 @@ func (c *Column) SafeDelay() time.Duration {
 
 // harden adds the documented safeguards that the column has not set itself. A library sends
 // WAIT or not, as its own options say.
-func (c *Column) harden(chosen []string, options map[string]any) {
+func (c *Column) harden(chosen lockspec.Settings, options map[string]any) {
 	s := &c.Setup
 	if c.IsPostgres() { // its other safeguards are options of the client: see advised
-		if !names(chosen, "min_replicas") {
+		if !chosen.Has(lockspec.MinReplicas) {
 			s.MinReplicas = c.System.Replicas
 		}
 		return
 	}
-	if !names(chosen, redisconf.Policy) {
+	if !chosen.Has(redisconf.Policy) {
 		s.NoEviction = true
 	}
 	if s.NoEviction && s.Eviction != "" {
@@ -353,13 +264,13 @@ func (c *Column) harden(chosen []string, options map[string]any) {
 		c.hardenManaged(options)
 		return
 	case c.System.Sentinels > 0:
-		if !names(chosen, "min_replicas") {
+		if !chosen.Has(lockspec.MinReplicas) {
 			s.MinReplicas = max(s.MinReplicas, 1)
 		}
-		if !names(chosen, redisconf.MaxLag) {
+		if !chosen.Has(redisconf.MaxLag) {
 			s.MaxLag = 0
 		}
-		if !names(chosen, "down_after") {
+		if !chosen.Has(lockspec.DownAfter) {
 			s.DownAfter = max(s.DownAfter, AboveLag)
 		}
 		if !c.External() { // an acquire that waits out the longer failover would take a lock whose lease is over
@@ -370,10 +281,10 @@ func (c *Column) harden(chosen []string, options map[string]any) {
 				delete(options, "wait_on_extend")
 			}
 		}
-	case c.System.Nodes == 1 && !names(chosen, "persistence"):
+	case c.System.Nodes == 1 && !chosen.Has(lockspec.Persistence):
 		s.Persistence = cluster.PersistAlways
 	}
-	if !names(chosen, "restart_delay") {
+	if !chosen.Has(lockspec.RestartDelay) {
 		s.RestartDelay = c.SafeDelay()
 	}
 }
@@ -415,36 +326,25 @@ func (c *Column) Safeguards() []string {
 	return append(all, c.procedures()...)
 }
 
-// merged adds settings to others, in place of those that set the same.
-func merged(settings []string, more ...string) []string {
-	all := slices.Clone(settings)
-	for _, setting := range more {
-		name := nameIn(setting)
-		all = slices.DeleteFunc(all, func(old string) bool { return nameIn(old) == name || nameIn(old) == ownNames[name] })
-		all = append(all, setting)
-	}
-	return all
-}
-
 // TextWith returns the text of the column with further settings.
 func (c *Column) TextWith(settings ...string) string {
-	bare, chosen := SplitSettings(c.Text)
-	return strings.Join(append([]string{bare}, merged(chosen, c.Fitting(settings)...)...), ":")
+	return c.Spec.With(c.fitting(settings)...).String()
 }
 
 // Fitting returns settings in the form that changes nothing else in the column. A name of Redis would give all
 // defaults of Redis to a column that has no Theirs.
-func (c *Column) Fitting(settings []string) (all []string) {
-	for _, setting := range settings {
-		name, value, _ := strings.Cut(setting, "=")
+func (c *Column) Fitting(settings []string) []string { return c.fitting(settings).Strings() }
+
+func (c *Column) fitting(settings []string) (all lockspec.Settings) {
+	for _, s := range lockspec.ParseSettings(settings...) {
 		switch {
-		case c.Theirs != nil || !describesRedis(setting):
-			all = append(all, setting)
-		case name == redisconf.AppendFsync, name == redisconf.MinReplicas:
-			all = append(all, ownNames[name]+"="+value)
-		case name == redisconf.DownAfter:
-			all = append(all, ownNames[name]+"="+value+"ms")
+		case c.Theirs != nil || !s.DescribesRedis():
+			all = all.With(s)
+		case s.Name == redisconf.AppendFsync, s.Name == redisconf.MinReplicas:
+			all = all.With(lockspec.Set(lockspec.OwnName(s.Name), s.Value))
+		case s.Name == redisconf.DownAfter:
+			all = all.With(lockspec.Set(lockspec.DownAfter, s.Value+"ms"))
 		}
 	}
-	return merged(nil, all...)
+	return all
 }

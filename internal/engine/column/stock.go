@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/timers"
+	"lockchaos/internal/engine/lockspec"
 )
 
 // This file knows the defaults of Redis and of redsync, and the times by which a stock column differs from them.
@@ -25,7 +26,9 @@ const (
 func usesRedsync(sys locks.System) bool { return slices.Contains(sys.Options, "tries") }
 
 // hasStockClient reports whether the client has its own defaults, and not those of a careful user.
-func (c *Column) hasStockClient(chosen []string) bool { return c.Stock || names(chosen, stock) }
+func (c *Column) hasStockClient(chosen lockspec.Settings) bool {
+	return c.Stock || chosen.Has(lockspec.Stock)
+}
 
 // ownTimes names each time that is not the default.
 func (c *Column) ownTimes() (all []string) {

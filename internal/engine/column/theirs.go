@@ -11,29 +11,13 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/internal/client/locks/size"
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/protocol/redisconf"
 )
 
 // This file gives a column the Redis of the user. Each of these wins over those before it: the defaults of Redis,
 // the flags, the files, hardened, and single settings.
-
-// The settings of a column that are read before its servers are known.
-const (
-	stock        = "stock"
-	configFile   = "config"
-	masterName   = "master"
-	nodeCount    = "nodes"
-	replicaCount = "replicas"
-)
-
-// ownNames has the settings of a column that stand for one of Redis.
-var ownNames = map[string]string{
-	redisconf.AppendOnly: "persistence", redisconf.AppendFsync: "persistence", redisconf.NoSyncOnRewrite: "persistence",
-	redisconf.MinReplicas: "min_replicas", redisconf.DownAfter: "down_after", redisconf.Replicas: replicaCount,
-}
 
 // Theirs says what became of the settings of a user's Redis, as lines of a conf file.
 type Theirs struct {
@@ -51,76 +35,26 @@ type Theirs struct {
 	wanted    redisconf.Config   // all of them together
 }
 
-// nameIn returns the name in NAME=VALUE, with today's name for an old one of Redis.
-func nameIn(setting string) string {
-	name, _, _ := strings.Cut(setting, "=")
-	return cmp.Or(redisconf.Name(name), name)
-}
-
-// valuesOf returns each value that was given for a name.
-func valuesOf(chosen []string, name string) (all []string) {
-	for _, setting := range chosen {
-		if _, value, _ := strings.Cut(setting, "="); nameIn(setting) == name {
-			all = append(all, value)
-		}
-	}
-	return all
-}
-
-// describesRedis reports whether a setting makes a column start from the defaults of Redis.
-func describesRedis(setting string) bool {
-	name := nameIn(setting)
-	return name == stock || name == configFile || name == masterName || redisconf.Name(name) != ""
-}
-
 // readTheirs returns nil if no setting describes a Redis.
-func readTheirs(chosen []string) (*Theirs, error) {
-	if !slices.ContainsFunc(chosen, describesRedis) {
+func readTheirs(chosen lockspec.Settings) (*Theirs, error) {
+	if !slices.ContainsFunc(chosen, lockspec.Setting.DescribesRedis) {
 		return nil, nil
 	}
-	files, err := redisconf.Read(valuesOf(chosen, configFile), cmp.Or(valuesOf(chosen, masterName)...))
+	files, err := redisconf.Read(chosen.Values(lockspec.Config), chosen.Value(lockspec.Master))
 	if err != nil {
 		return nil, err
 	}
 	single := redisconf.Config{}
 	for _, name := range redisconf.Names() {
-		for _, value := range valuesOf(chosen, name) {
+		for _, value := range chosen.Values(name) {
 			err = errors.Join(err, single.Set(name, value))
 		}
 	}
-	t := &Theirs{isStock: names(chosen, stock), sources: append(files, single), wanted: redisconf.Config{}}
+	t := &Theirs{isStock: chosen.Has(lockspec.Stock), sources: append(files, single), wanted: redisconf.Config{}}
 	for _, source := range t.sources {
 		maps.Copy(t.wanted, source)
 	}
 	return t, err
-}
-
-// resize gives the lock its number of nodes or replicas.
-func (c *Column) resize(chosen []string) (err error) {
-	if c.Theirs != nil && c.System.Sentinels > 0 {
-		c.Lock.Replicas = min(c.Theirs.wanted.Number(redisconf.Replicas), size.MostReplicas)
-	}
-	for _, value := range valuesOf(chosen, replicaCount) {
-		c.Lock.Replicas, err = strconv.Atoi(value)
-		if err != nil || c.Lock.Replicas < 1 || c.Lock.Replicas > size.MostReplicas {
-			return fmt.Errorf("%s=%s: expected 1 to %d", replicaCount, value, size.MostReplicas)
-		}
-	}
-	for _, value := range valuesOf(chosen, nodeCount) {
-		if value == string(scenario.LayoutManaged) {
-			continue
-		}
-		if !c.System.OnThree {
-			return fmt.Errorf("%s=%s: expected %s", nodeCount, value, onManaged)
-		}
-		n, err := strconv.Atoi(value)
-		if err != nil || n < size.FewestNodes || n > size.MostNodes {
-			return fmt.Errorf("%s=%s: expected %d to %d", nodeCount, value, size.FewestNodes, size.MostNodes)
-		}
-		c.Lock.Layout = scenario.Layout(strconv.Itoa(n))
-	}
-	c.System = c.Lock.Topology()
-	return nil
 }
 
 // ReplicasEach returns the number of replicas of one master.
@@ -168,7 +102,7 @@ func (c *Column) theirSetup() Setup {
 // column's settings of Redis are silent on it.
 func (c *Column) isFromFlag(name string) bool {
 	has := func(name string) bool { return c.Theirs.wanted[name] != "" }
-	if ownNames[name] == "persistence" {
+	if lockspec.OwnName(name) == lockspec.Persistence {
 		return c.settings.Persistence != "" && !has(redisconf.AppendOnly) && !has(redisconf.AppendFsync)
 	}
 	return name == c.timeoutName() && c.settings.DownAfter != 0 && !has(name)
@@ -237,7 +171,7 @@ func (c *Column) inEffect() redisconf.Config {
 }
 
 // account lists each setting as taken, as assumed, or as not tried.
-func (c *Column) account(chosen []string) {
+func (c *Column) account(chosen lockspec.Settings) {
 	t, ran := c.Theirs, c.inEffect()
 	t.Group = c.theirGroup(chosen)
 	for _, name := range redisconf.Names() {
@@ -297,12 +231,13 @@ func (c *Column) whyNotTried(name string, ran redisconf.Config) string {
 }
 
 // shown returns the settings for the head of a column, in which a file has only its name.
-func shown(chosen []string) (all []string) {
-	for _, setting := range chosen {
-		if path, isFile := strings.CutPrefix(setting, configFile+"="); isFile && filepath.Ext(path) != "" {
-			setting = filepath.Base(path)
+func shown(chosen lockspec.Settings) (all []string) {
+	for _, s := range chosen {
+		if s.Name == lockspec.Config && filepath.Ext(s.Value) != "" {
+			all = append(all, filepath.Base(s.Value))
+		} else {
+			all = append(all, s.String())
 		}
-		all = append(all, setting)
 	}
 	return all
 }

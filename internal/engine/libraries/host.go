@@ -188,19 +188,36 @@ func OfCommand(command []string) (*Host, error) {
 // String names library, version and form for a reader.
 func (h *Host) String() string {
 	if len(h.library.recipe.Forms) == 1 {
-		return h.release()
+		return h.Release()
 	}
-	return h.release() + ", " + h.form
+	return h.Release() + ", " + h.form
 }
 
-func (h *Host) release() string { return h.library.Title + " " + h.version }
+// Release names library and version for a reader.
+func (h *Host) Release() string { return h.library.Title + " " + h.version }
+
+// Library returns the entry of the catalogue.
+func (h *Host) Library() Library { return h.library }
+
+// Version has no leading v.
+func (h *Host) Version() string { return h.version }
+
+// Form is the value of the option kind.
+func (h *Host) Form() string { return h.form }
+
+// At returns the same host at another version.
+func (h *Host) At(version string) *Host {
+	other := *h
+	other.version = version
+	return &other
+}
 
 // Ecosystem is that of the library.
 func (h *Host) Ecosystem() string { return h.library.Ecosystem }
 
 // Newer returns the newest version of the library that we ran, or "" if the host has that or a later one.
 func (h *Host) Newer() string {
-	if slices.Compare(numbers(h.version), numbers(h.library.Version)) >= 0 {
+	if !IsOlder(h.version, h.library.Version) {
 		return ""
 	}
 	return h.library.Version
@@ -209,7 +226,7 @@ func (h *Host) Newer() string {
 // Explain adds to the error of a host that its version may be too old for it.
 func (h *Host) Explain(err error) error {
 	oldest := cmp.Or(h.library.Oldest, h.library.Version)
-	if slices.Compare(numbers(h.version), numbers(oldest)) >= 0 {
+	if !IsOlder(h.version, oldest) {
 		return err
 	}
 	return fmt.Errorf("%w\nThe oldest version that our adapter is known to support is %s", err, oldest)
@@ -221,12 +238,15 @@ func (h *Host) needs() needs {
 		all = own
 	}
 	for _, n := range all {
-		if slices.Compare(numbers(h.version), numbers(cmp.Or(n.Since, "0"))) >= 0 {
+		if !IsOlder(h.version, n.Since) {
 			return n
 		}
 	}
 	return needs{}
 }
+
+// IsOlder compares the numbers with which two versions begin.
+func IsOlder(version, than string) bool { return slices.Compare(numbers(version), numbers(than)) < 0 }
 
 // numbers returns the numbers with which a version begins.
 func numbers(version string) (all []int) {

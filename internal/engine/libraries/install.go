@@ -128,7 +128,7 @@ func (h *Host) Install(ctx context.Context, log io.Writer) error {
 func (h *Host) install(ctx context.Context, runtime string, log io.Writer) (dir string, command []string, err error) {
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("cannot install %s: %w", h.release(), err)
+			err = fmt.Errorf("cannot install %s: %w", h.Release(), err)
 		}
 	}()
 	sources, err := h.kit("")
@@ -152,7 +152,7 @@ func (h *Host) install(ctx context.Context, runtime string, log io.Writer) (dir 
 	}
 	defer lock.Close()
 	if installed(dir) == nil { // another process may have done it meanwhile
-		fmt.Fprintf(log, "installing %s with %s into %s\n", h.release(), tools.Name, dir)
+		fmt.Fprintf(log, "installing %s with %s into %s\n", h.Release(), tools.Name, dir)
 		if err := build(ctx, dir, sources, tools, p, log); err != nil {
 			return "", nil, h.Explain(err)
 		}

@@ -8,6 +8,7 @@ package lockspec
 
 import (
 	"cmp"
+	"encoding/csv"
 	"errors"
 	"fmt"
 	"maps"
@@ -188,9 +189,18 @@ func (s Spec) With(settings ...Setting) Spec {
 
 // WithVersion returns another version of a library.
 func (s Spec) WithVersion(version string) Spec {
+	old := s.Release()
 	s.Version = version
-	s.head = s.Release()
+	s.head = strings.Replace(s.head, old, s.Release(), 1)
 	return s
+}
+
+// Unversioned removes the version from the text of a library. It returns any other text unchanged.
+func Unversioned(text string) string {
+	if s, _ := Parse(text); s.Version != "" {
+		return s.WithVersion("").String()
+	}
+	return text
 }
 
 // WithOptions adds the values of --option. It returns the lock unchanged, and false, if its text cannot carry them: an
@@ -224,16 +234,16 @@ func (s Spec) OnNodes(nodes string) (Spec, error) {
 }
 
 // WithWords returns the user's adapter with each word before its settings changed, such as the path of its script.
-func (s Spec) WithWords(change func(word string) string) (Spec, error) {
-	words, err := shlex.Split(s.head)
-	if err != nil {
-		return s, err
+func (s Spec) WithWords(change func(word string) string) Spec {
+	changed := func(words []string) (all []string) {
+		for _, word := range words {
+			all = append(all, change(word))
+		}
+		return all
 	}
-	for i, word := range words {
-		words[i] = change(word)
-	}
-	s.head = OfCommand(words).head
-	return Parse(s.String())
+	words, _ := shlex.Split(s.head) // Parse has checked the quotes
+	s.head, s.Command = OfCommand(changed(words)).head, changed(s.Command)
+	return s
 }
 
 // OfCommand returns the user's adapter with this command.
@@ -243,4 +253,19 @@ func OfCommand(command []string) Spec {
 		s.head += "''" // or the end of its last word would be read as a setting
 	}
 	return s
+}
+
+// InCall returns the values of --locks and --lock in a saved call, in the order of their columns. Each flag of the
+// call has the form --NAME=VALUE.
+func InCall(call []string) []string {
+	var listed, own []string
+	for _, arg := range call {
+		switch flag, value, _ := strings.Cut(arg, "="); flag {
+		case "--locks":
+			listed, _ = csv.NewReader(strings.NewReader(value)).Read() // a damaged list names no lock
+		case "--lock":
+			own = append(own, value)
+		}
+	}
+	return append(listed, own...)
 }

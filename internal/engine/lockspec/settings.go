@@ -2,8 +2,11 @@ package lockspec
 
 import (
 	"cmp"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lockchaos/internal/protocol/redisconf"
@@ -65,6 +68,23 @@ func (s Setting) String() string {
 		return escape(s.Name)
 	}
 	return escape(s.Name) + "=" + escape(s.Value)
+}
+
+// Bool reads the value of a switch.
+func (s Setting) Bool() (bool, error) {
+	on, err := strconv.ParseBool(s.Value)
+	if err != nil {
+		return false, errors.New("expected true or false")
+	}
+	return on, nil
+}
+
+// Typed returns a number as a float64, a switch as a bool, and a time or a word as a string.
+func (s Setting) Typed() (value any) {
+	if json.Unmarshal([]byte(s.Value), &value) != nil || value == nil {
+		return s.Value
+	}
+	return value
 }
 
 // key returns the name, with today's name for an old one of Redis.

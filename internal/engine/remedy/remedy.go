@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/engine/lockspec"
 )
 
 // Edition rises when the steps of the last release turn out to do harm. A saved result then no longer shows them.
@@ -39,7 +41,7 @@ func Settings(remedies []Remedy) (all []string) {
 	for _, r := range remedies {
 		for _, s := range r.Steps {
 			if s.Setting != "" {
-				all = append(all, strings.Split(s.Setting, ":")...)
+				all = append(all, lockspec.ParseSettings(s.Setting).Strings()...)
 			}
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -340,8 +339,3 @@ func (r *Result) Continues(a *Result) bool {
 	sharesALock := slices.ContainsFunc(r.Locks, func(l string) bool { return slices.Contains(a.Locks, l) })
 	return (sharesALock || len(r.Locks) == 1 && len(a.Locks) == 1) && withoutLocks(r) == withoutLocks(a)
 }
-
-var libraryVersion = regexp.MustCompile(`^([a-z0-9-]+)@[^:\s]+`)
-
-// Unversioned removes the version from a lock that is a library: NAME@VERSION:OPTION=VALUE.
-func Unversioned(lock string) string { return libraryVersion.ReplaceAllString(lock, "$1") }

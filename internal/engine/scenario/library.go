@@ -3,108 +3,74 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"maps"
-	"slices"
 	"strings"
 
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/engine/kits"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 )
 
 // This file reads the locks of the catalogue of libraries: NAME[@VERSION][:OPTION=VALUE]…
 
-// libraryNames returns the libraries that can be installed by version.
-func libraryNames() (names []string) {
-	for _, l := range libraries.Installable() {
-		names = append(names, l.Name)
+// libraryLock returns the host of a library. It leaves out the settings of the servers.
+func libraryLock(spec lockspec.Spec) (Lock, error) {
+	if err := spec.Settings.Check(); err != nil {
+		return Lock{}, fmt.Errorf("%s: %w", spec.Release(), err)
 	}
-	return names
-}
-
-// namesLibrary reports whether a text is meant as a library. Without a version or an option, the name
-// of a built-in lock or host keeps that meaning.
-func namesLibrary(text string) bool {
-	head, _, hasOptions := strings.Cut(text, ":")
-	name, _, versioned := strings.Cut(head, "@")
-	if strings.ContainsAny(name, "/ \t'\"") {
-		return false
+	options := map[string]any{}
+	_, given := spec.Settings.Split()
+	for _, s := range given {
+		options[s.Name] = s.Value
 	}
-	_, isHost := kits.Find(name)
-	_, notBuiltIn := locks.Find(name)
-	isNew := !isHost && notBuiltIn != nil
-	return versioned || slices.Contains(libraryNames(), name) && (isNew || hasOptions)
-}
-
-// takesOptions reports whether a text with further options is meant as a library. The option kind selects
-// the library even if a built-in lock has its name.
-func takesOptions(text string, options map[string]any) bool {
-	_, hasKind := options["kind"]
-	return namesLibrary(text) || hasKind && slices.Contains(libraryNames(), text)
-}
-
-// parseLibrary reads a library with the options in its text, and with further ones.
-func parseLibrary(text string, further map[string]any) (Lock, error) {
-	parts, options := strings.Split(text, ":"), map[string]any{}
-	maps.Copy(options, further)
-	for _, part := range parts[1:] {
-		name, value, ok := strings.Cut(part, "=")
-		if !ok {
-			return Lock{}, fmt.Errorf("%q: expected NAME=VALUE after each colon, such as kind=fair", text)
-		}
-		name, value = unescape(name), unescape(value)
-		if _, twice := options[name]; twice {
-			return Lock{}, fmt.Errorf("%s: the option %s is given twice", parts[0], name)
-		}
-		options[name] = value
+	if nodes := spec.Nodes(); nodes != "" {
+		options[lockspec.Nodes] = nodes
 	}
-	h, err := libraries.Choose(parts[0], options)
+	h, err := libraries.Choose(spec.Release(), options)
 	if err != nil {
 		return Lock{}, err
 	}
 	return Lock{System: locks.External, Command: h.Command(), Layout: Layout(h.Nodes), Settings: h.Settings}, nil
 }
 
-// In the text of a library, a colon in an option must not begin another option.
-var (
-	escape   = strings.NewReplacer("%", "%25", ":", "%3A").Replace
-	unescape = strings.NewReplacer("%25", "%", "%3A", ":").Replace
-)
-
-// WithOptions returns the text for ParseLock that names a library with options, as manifests and repeat
-// commands need it. ok is false if the text names another lock.
-func WithOptions(text string, options map[string]any) (with string, ok bool) {
-	if !takesOptions(text, options) {
-		return text, false
-	}
-	for _, name := range slices.Sorted(maps.Keys(options)) {
-		text += ":" + escape(name) + "=" + escape(fmt.Sprint(options[name]))
-	}
-	return text, true
-}
-
 // expandLibrary replaces a library in lock.system by the command of its host.
 func (l *Lock) expandLibrary() *problem {
+	spec, err := lockspec.Parse(l.System)
+	if err != nil { // the system is external, or the caller reports it
+		return nil
+	}
+	if h, err := libraries.Choose(spec.Release(), nil); err == nil && spec.Settings != nil { // here, any setting selects the library
+		spec = spec.WithVersion(h.Version())
+	}
 	options := map[string]any{}
 	maps.Copy(options, l.Settings)
 	if l.Layout != "" {
-		options["nodes"] = l.Layout
+		options[lockspec.Nodes] = l.Layout
 	}
-	if !takesOptions(l.System, options) {
+	if spec, _ = spec.WithOptions(options); !spec.IsLibrary() {
 		return nil
 	}
 	if len(l.Command) > 0 {
 		return wrong("lock.command", "only for the system external")
 	}
-	library, err := parseLibrary(l.System, options)
+	library, err := choose(spec)
 	if err != nil {
 		return wrong("lock.system", err.Error())
 	}
-	l.System, l.Command = library.System, library.Command
+	l.System, l.Command, l.Replicas = library.System, library.Command, cmp.Or(l.Replicas, library.Replicas)
 	l.Layout, l.Settings = library.Layout, library.Settings
 	return nil
+}
+
+// Family returns the name of the lock without the version of its library.
+func (l Lock) Family() string {
+	if h, _ := libraries.OfCommand(l.Command); h != nil {
+		return Word(h.Library().Name + "-" + h.Form())
+	}
+	return l.Name()
 }
 
 // Title names the library, its version and its form. It is "" for a lock that is not from the catalogue.

@@ -1,17 +1,14 @@
 package scenario
 
-import "errors"
+import (
+	"errors"
+
+	"lockchaos/internal/engine/lockspec"
+)
 
 // A browser cannot run a library, so the playground is built without the catalogue.
 
-func libraryNames() []string { return nil }
-
-func namesLibrary(string) bool { return false }
-
-func parseLibrary(string, map[string]any) (Lock, error) { return Lock{}, errors.ErrUnsupported }
-
-// WithOptions returns the text unchanged.
-func WithOptions(text string, _ map[string]any) (with string, ok bool) { return text, false }
+func libraryLock(lockspec.Spec) (Lock, error) { return Lock{}, errors.ErrUnsupported }
 
 func (l *Lock) expandLibrary() *problem { return nil }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario/scenarios"
 )
 
@@ -56,8 +57,8 @@ func TestLibraryInScenario(t *testing.T) {
 
 func TestColonInOption(t *testing.T) {
 	const want = `kind "fair:timeout=1s"`
-	text, _ := WithOptions("redisson", map[string]any{"kind": "fair:timeout=1s"})
-	if _, err := ParseLock(text); !strings.Contains(fmt.Sprint(err), want) {
+	spec, _ := lockspec.Named("redisson").WithOptions(map[string]any{"kind": "fair:timeout=1s"})
+	if _, err := ParseLock(spec.String()); !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("as a flag: %v", err)
 	}
 	l := Lock{System: "redisson", Settings: map[string]any{"kind": "fair:timeout=1s"}}

@@ -41,7 +41,7 @@ var sourceExtensions = []string{".py", ".js", ".mjs", ".cjs", ".ts", ".php", ".r
 // FormerName returns the name that releases up to 0.10.0 gave the lock in their results. It may have values.
 func (l Lock) FormerName() string {
 	if !redact.IsAdapter(l.Command) {
-		return l.name()
+		return l.Name()
 	}
 	for i, word := range slices.Backward(l.Command) {
 		if slices.Contains(sourceExtensions, path.Ext(word)) || i == 0 && strings.HasPrefix(word, ".") || i > 0 && l.Command[i-1] == "-jar" {
@@ -58,15 +58,6 @@ func Numbered(name string, isTaken func(string) bool) string {
 		free = fmt.Sprintf("%s-%d", name, n)
 	}
 	return free
-}
-
-// Family returns the name of the lock without the version of its library.
-func (l Lock) Family() string {
-	if l.Title() != "" {
-		library, _, _ := strings.Cut(l.Command[2], "@")
-		return Word(library + "-" + l.Command[3])
-	}
-	return l.name()
 }
 
 // libraryName names the host of a library after the library, its version and its form.

@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/client/locks/size"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/timers"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/yamlfile"
 )
@@ -31,7 +32,7 @@ const LayoutSentinel Layout = "sentinel"
 const LayoutCluster Layout = "cluster"
 
 // LayoutManaged is a primary with a replica behind one address. Each lock for one Redis runs on it.
-const LayoutManaged Layout = "managed"
+const LayoutManaged Layout = lockspec.Managed
 
 // layouts returns the valid values of Layout.
 func layouts() []string {

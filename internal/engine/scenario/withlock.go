@@ -10,142 +10,17 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/shlex"
-
 	"lockchaos/checker"
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/cluster"
-	"lockchaos/internal/engine/kits"
-	"lockchaos/internal/text/lazy"
-	"lockchaos/internal/text/nearest"
-	"lockchaos/internal/text/redact"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
 
-// ParseLock reads a lock that replaces the lock of a scenario. The text is a built-in system, a
-// library such as NAME@VERSION:kind=fair, or the command of an external host, quoted as for a shell.
-// key=laravel:{lock} before the command sets the key of the lock, and nodes=5 its nodes.
-func ParseLock(text string) (Lock, error) {
-	if namesLibrary(text) {
-		return parseLibrary(text, nil)
-	}
-	if found := nodesAtEnd.FindStringSubmatch(text); found != nil {
-		return onNodesOnce(found[1], found[2])
-	}
-	words, err := shlex.Split(text)
-	if err != nil {
-		return Lock{}, fmt.Errorf("%q: a quotation mark is not closed", text)
-	}
-	host := Lock{System: locks.External, Command: words, Layout: "1"}
-	for ; len(host.Command) > 1; host.Command = host.Command[1:] {
-		if key, ok := strings.CutPrefix(host.Command[0], "key="); ok {
-			host.Key = key
-		} else if nodes, ok := strings.CutPrefix(host.Command[0], "nodes="); ok {
-			host.Layout = Layout(nodes)
-		} else {
-			break
-		}
-	}
-	if len(host.Command) > 1 && variable.MatchString(host.Command[0]) {
-		host.Command = append([]string{"env"}, host.Command...)
-	}
-	redact.Learn(host.Command)
-	if p := oneOf("nodes", string(host.Layout), layouts()); p != nil {
-		return Lock{}, fmt.Errorf("nodes %s", p.Message)
-	}
-	if host.Key != "" && !strings.Contains(host.Key, "{lock}") {
-		return Lock{}, fmt.Errorf("key=%s lacks {lock}, which stands for the name of the lock: write key=%[1]s{lock}", host.Key)
-	}
-	if len(words) == 0 {
-		return Lock{}, errors.New("no lock given, expected a built-in lock or the command of your adapter")
-	}
-	if len(words) == 2 && host.Layout == LayoutManaged && !strings.ContainsAny(words[1], "./") {
-		return behindAddress(words[1])
-	}
-	if len(words) == 1 {
-		if _, err := locks.Find(words[0]); err == nil {
-			return Lock{System: words[0]}, nil
-		}
-		if h, ok := kits.Find(words[0]); ok {
-			return Lock{System: locks.External, Command: h.Command(), Layout: Layout(h.Nodes), Key: h.Key}, nil
-		}
-		if !strings.ContainsAny(words[0], "./") {
-			var names []string
-			for _, s := range locks.Systems() {
-				names = append(names, s.Name)
-			}
-			for _, h := range kits.All() {
-				names = append(names, h.Name)
-			}
-			for _, name := range libraryNames() {
-				if !slices.Contains(names, name) {
-					names = append(names, name)
-				}
-			}
-			return Lock{}, fmt.Errorf("unknown lock system %q%s; or the command of your adapter, such as \"python3 my_lock.py\"", words[0], nearest.Instead(words[0], names))
-		}
-	}
-	return host, nil
-}
-
-// variable matches the start of a word that sets a variable, as in a shell.
-var variable = lazy.Compile(`^[A-Z_][A-Z\d_]*=`)
-
-// nodesAtEnd matches a command that names its nodes as a library does.
-var nodesAtEnd = lazy.Compile(`^(.*[./ ].*):nodes=(\S*)$`)
-
-// onNodesOnce refuses a command that also names other nodes at its start.
-func onNodesOnce(command, nodes string) (Lock, error) {
-	l, err := ParseLock("nodes=" + nodes + " " + command)
-	if err == nil && string(l.Layout) != nodes {
-		return Lock{}, fmt.Errorf("%q names its nodes twice, as %s and as %s", command+":nodes="+nodes, l.Layout, nodes)
-	}
-	return l, err
-}
-
-// behindAddress returns a built-in lock or host on LayoutManaged.
-func behindAddress(name string) (Lock, error) {
-	l, err := ParseLock(name)
-	if err != nil || l.Topology().OneAddress {
-		return l, err
-	}
-	if !l.OnOneRedis() {
-		return l, fmt.Errorf("%s cannot run on %s, because it is not a lock for a single Redis", name, LayoutManaged)
-	}
-	l.Layout = LayoutManaged
-	return l, nil
-}
-
-// OnNodes returns the text for ParseLock that runs a library or a command on the given nodes, see
-// Layout.
-func OnNodes(text, nodes string) (string, error) {
-	if with, ok := WithOptions(text, map[string]any{"nodes": nodes}); ok {
-		_, err := ParseLock(with)
-		return with, err
-	}
-	l, err := ParseLock(text)
-	if err != nil {
-		return "", err
-	}
-	if isBuiltIn := l.System != locks.External || l.Command[0] == cluster.Self; isBuiltIn && nodes != string(LayoutManaged) {
-		return "", fmt.Errorf("%s has its own nodes: only an adapter or a library can choose them", l.name())
-	}
-	if strings.EqualFold(nodes, "mysql") || strings.EqualFold(nodes, "mariadb") {
-		return "", fmt.Errorf("chaos cannot test locks in %s: its only SQL server is postgres", nodes)
-	}
-	if p := oneOf("nodes", nodes, layouts()); p != nil {
-		return "", errors.New(p.Message)
-	}
-	return "nodes=" + nodes + " " + text, nil
-}
-
-// Name returns the short name of the lock: its system, or a word from the command of its host.
-func (l Lock) Name() string { return l.name() }
-
-// name returns the lock's part of the name of a scenario.
-func (l Lock) name() string {
+// Name returns the short name of the lock: its system, or a word from the command of its host. It is also the lock's
+// part of the name of a scenario.
+func (l Lock) Name() string {
 	if l.System != locks.External {
 		return l.System
 	}
@@ -177,9 +52,13 @@ func (s *Scenario) WithLock(text string) (*Scenario, error) { return s.WithLockA
 
 // WithLockAs is like WithLock, but gives the new scenario a name, unless that is empty.
 func (s *Scenario) WithLockAs(text, name string) (*Scenario, error) {
-	l, err := ParseLock(text)
+	choice, err := Choose(text, nil, "")
 	if err != nil {
 		return nil, err
+	}
+	l := choice.Lock
+	if err := l.Check(l.Topology()); err != nil {
+		return nil, fmt.Errorf("%s: %w", text, err)
 	}
 	if set := s.Lock.Set(); len(set) > 0 {
 		return nil, fmt.Errorf("%s needs its own lock, with the option %s", s.Name, strings.Join(set, ", "))
@@ -187,10 +66,10 @@ func (s *Scenario) WithLockAs(text, name string) (*Scenario, error) {
 	sys := (&Scenario{Lock: l}).system()
 	factor, otherService := 1, sys.Service != ""
 	if sys.Durable && s.losesData() {
-		return nil, fmt.Errorf("%s tests a server that forgets its locks, but %s keeps them on disk", s.Name, l.name())
+		return nil, fmt.Errorf("%s tests a server that forgets its locks, but %s keeps them on disk", s.Name, l.Name())
 	}
 	if i := slices.IndexFunc(s.Faults, func(f faults.Spec) bool { return slices.Contains(sys.Faults, f.Kind) }); i >= 0 {
-		return nil, fmt.Errorf("%s expects what %s does to Redis: chaos versus --locks %s tries this fault", s.Name, s.Faults[i].Kind, l.name())
+		return nil, fmt.Errorf("%s expects what %s does to Redis: chaos versus --locks %s tries this fault", s.Name, s.Faults[i].Kind, l.Name())
 	}
 	if l.System == locks.External || otherService {
 		factor = int((minExternalTTL + s.Lock.TTL - 1) / s.Lock.TTL)
@@ -199,10 +78,13 @@ func (s *Scenario) WithLockAs(text, name string) (*Scenario, error) {
 	if l.System == locks.External || otherService { // many clients, and etcd, know only leases in whole seconds
 		c.Lock.TTL -= c.Lock.TTL % locks.Duration(time.Second)
 	}
-	l.TTL, l.Watchdog = c.Lock.TTL, c.Lock.Watchdog
-	c.Lock, c.Name = l, cmp.Or(name, l.name()+"/"+path.Base(s.Name))
+	l.TTL = c.Lock.TTL
+	if !choice.Spec.Settings.Has(lockspec.Watchdog) {
+		l.Watchdog = c.Lock.Watchdog
+	}
+	c.Lock, c.Name = l, cmp.Or(name, l.Name()+"/"+path.Base(s.Name))
 	if err := c.moveFrom(s); err != nil {
-		return nil, cmp.Or(s.lacksReplicas(text, l), err)
+		return nil, cmp.Or(s.lacksReplicas(choice), err)
 	}
 	if l.System == locks.External || !c.mints() {
 		c = *c.withoutFences()
@@ -229,13 +111,13 @@ func (s *Scenario) WithLockAs(text, name string) (*Scenario, error) {
 		c.Expect[g] = e
 	}
 	known := c.adaptToConnection()
-	w, err := c.withSource(fmt.Sprintf("%s with the lock %s", s.Name, l.name()))
+	w, err := c.withSource(fmt.Sprintf("%s with the lock %s", s.Name, l.Name()))
 	if err != nil {
 		return nil, err
 	}
 	n, err := Parse(w.Source, s.File)
 	if err != nil {
-		return nil, cmp.Or(s.lacksReplicas(text, l), err)
+		return nil, cmp.Or(s.lacksReplicas(choice), err)
 	}
 	n.expectKnown(known)
 	n.ReplacementLock, n.OriginalName, n.original = text, s.Name, s
@@ -243,7 +125,7 @@ func (s *Scenario) WithLockAs(text, name string) (*Scenario, error) {
 }
 
 // lacksReplicas returns an error if the scenario has replicas, and the lock l would get them with --nodes.
-func (s *Scenario) lacksReplicas(text string, l Lock) error {
+func (s *Scenario) lacksReplicas(l Choice) error {
 	layout := LayoutSentinel
 	if s.system().Sharded {
 		layout = LayoutCluster
@@ -251,7 +133,7 @@ func (s *Scenario) lacksReplicas(text string, l Lock) error {
 	if s.system().OneAddress {
 		layout = LayoutManaged
 	}
-	if _, err := OnNodes(text, string(layout)); err != nil || !s.failsOver() || !l.OnOneRedis() {
+	if _, err := OnNodes(l.Spec, string(layout)); err != nil || !s.failsOver() || !l.OnOneRedis() {
 		return nil
 	}
 	return fmt.Errorf("%s needs replicas, but the lock runs on one node: add --nodes %s", s.Name, layout)
@@ -282,7 +164,7 @@ func WithLocks(list []*Scenario, texts []string, named func(*Scenario) bool) ([]
 		if err != nil {
 			return nil, err
 		}
-		name := Numbered(l.name(), func(name string) bool { return slices.Contains(names, name) })
+		name := Numbered(l.Name(), func(name string) bool { return slices.Contains(names, name) })
 		names = append(names, name)
 		var unfit error
 		before := len(all)

@@ -39,17 +39,18 @@ func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
 	if old.Server != "" {
 		given.Nodes = 0
 	}
-	s, err := NewSubject(l.PreferNodes(old.Server).Text, given)
+	s, err := NewSubject(l.PreferNodes(old.Server).Spec.String(), given)
 	switch {
 	case err != nil || s.System != old.System:
 		return s, err
 	case s.System != locks.External:
 		old.Command = nil // only a changed file gives a built-in lock a command
-		return old, nil
+		s = old
+		s.Options = optionsIn(l.Spec)
 	}
 	options := map[string]any{}
 	maps.Copy(options, old.Options)
 	maps.Copy(options, s.Options)
 	s.Options, s.Key = options, cmp.Or(s.Key, old.Key)
-	return s, nil
+	return s, check(s)
 }

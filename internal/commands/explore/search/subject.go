@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
 )
@@ -35,8 +36,8 @@ const defaultTries = 3
 // NewSubject completes and checks the settings for a lock, which is a text for scenario.ParseLock.
 func NewSubject(lock string, s stepping.Subject) (stepping.Subject, error) {
 	l, err := scenario.Choose(lock, s.Options, s.Server)
-	if err == nil && l.IsLibrary && s.Nodes > 0 && s.Server == "" {
-		l, err = scenario.Choose(l.Text, nil, strconv.Itoa(s.Nodes|1)) // a library that takes 3 or 5 nodes also takes one less
+	if err == nil && l.Spec.IsLibrary() && s.Nodes > 0 && s.Server == "" {
+		l, err = scenario.Choose(l.Spec.String(), nil, strconv.Itoa(s.Nodes|1)) // a library that takes 3 or 5 nodes also takes one less
 	}
 	if err != nil {
 		return s, err
@@ -51,7 +52,7 @@ func subjectOf(l scenario.Choice, s stepping.Subject) (stepping.Subject, error) 
 	s.Name, s.System = l.Name(), l.System
 	s.Command, s.Key = l.Command, l.Key
 	s.World, s.Clock = worldAndClock(s)
-	if l.IsLibrary {
+	if l.Spec.IsLibrary() {
 		s.Options = l.Settings
 	}
 	if library, _ := libraries.OfCommand(l.Command); library != nil && s.Clock == stepping.VirtualClock { // ParseLock has checked it
@@ -61,8 +62,7 @@ func subjectOf(l scenario.Choice, s stepping.Subject) (stepping.Subject, error) 
 	}
 	s.TTL, s.Hosts = cmp.Or(s.TTL, DefaultTTL), cmp.Or(s.Hosts, 2)
 	if l.System != locks.External {
-		s = withDefaultsOfSystem(s)
-		return s, check(s)
+		return builtInSubject(l, s)
 	}
 	if l.Layout == stepping.Postgres {
 		s.Server, s.Nodes = stepping.Postgres, cmp.Or(s.Nodes, 1)
@@ -73,25 +73,46 @@ func subjectOf(l scenario.Choice, s stepping.Subject) (stepping.Subject, error) 
 		return s, input.BadValue("nodes", "%s: expected 1 to %d, or postgres. For other servers, use chaos run --lock", s.Server, stepping.MaxNodes)
 	}
 	if err != nil {
-		return s, notRedis(l.Text)
+		return s, notRedis(l.Spec.String())
 	}
 	s.Nodes = cmp.Or(s.Nodes, nodes)
 	if s.Nodes|1 != nodes && (nodes > 1 || l.Command[0] == cluster.Self) {
-		return s, input.BadValue("nodes", "%d: %s uses %s", s.Nodes, l.Text, counted(nodes, "node"))
+		return s, input.BadValue("nodes", "%d: %s uses %s", s.Nodes, l.Spec, counted(nodes, "node"))
 	}
 	return s, check(s)
 }
 
-func withDefaultsOfSystem(s stepping.Subject) stepping.Subject {
-	system, _ := locks.Find(s.System) // ParseLock has found it
-	s.Nodes = cmp.Or(s.Nodes, system.Nodes)
-	s.Key = system.Can.Key
+// builtInSubject adds the settings in the text of a built-in lock, and the defaults of its system.
+func builtInSubject(l scenario.Choice, s stepping.Subject) (stepping.Subject, error) {
+	system := l.Topology()
+	switch {
+	case l.Watchdog:
+		return s, errors.New("explore cannot use watchdog=true, because it makes each renewal itself: use chaos run --lock")
+	case l.Spec.Nodes() != "" && s.Nodes != 0 && s.Nodes != system.Nodes:
+		return s, input.BadValue("nodes", "%d: %s uses %s", s.Nodes, l.Spec, counted(system.Nodes, "node"))
+	}
+	s.Nodes, s.Key = cmp.Or(s.Nodes, system.Nodes), system.Can.Key
+	options := optionsIn(l.Spec)
+	for name, value := range s.Options {
+		if options[name] != nil {
+			return s, input.BadValue("option", "%s is given twice", name)
+		}
+		options[name] = value
+	}
 	if slices.Contains(system.Options, "tries") {
-		options := map[string]any{"tries": defaultTries, "retry_delay": "50ms"} // a random delay would not repeat
-		maps.Copy(options, s.Options)
+		s.Options = map[string]any{"tries": defaultTries, "retry_delay": "50ms"} // a random delay would not repeat
+		maps.Copy(s.Options, options)
+	} else if len(options) > 0 {
 		s.Options = options
 	}
-	return s
+	return s, check(s)
+}
+
+// optionsIn returns the options of the client in the text of a built-in lock, which scenario.Choose has checked.
+func optionsIn(spec lockspec.Spec) map[string]any {
+	options := map[string]any{}
+	_ = new(scenario.Lock).Configure(spec.Settings, options)
+	return options
 }
 
 // worldAndClock chooses the simulation, unless the subject needs real servers.

@@ -3,7 +3,6 @@ package bugs
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"deps.dev/util/semver"
 
@@ -40,13 +39,10 @@ func OfHost(command []string, nodes int, least Reach) []*Bug {
 	if host == nil {
 		return nil
 	}
-	name, version, _ := strings.Cut(command[2], "@")
-	all := libraries.All()
-	library := all[slices.IndexFunc(all, func(l libraries.Library) bool { return l.Name == name })]
-	pkg := library.PackageOf(command[3])
-	return slices.DeleteFunc(Of(library.Ecosystem, pkg), func(b *Bug) bool {
+	ecosystem, pkg := host.Ecosystem(), host.Library().PackageOf(host.Form())
+	return slices.DeleteFunc(Of(ecosystem, pkg), func(b *Bug) bool {
 		ruledOut := b.Needs == EvenNodes && (nodes == 0 || nodes%2 == 1)
-		return ruledOut || !b.InForm(command[3]) || b.In(library.Ecosystem, pkg, version) < least
+		return ruledOut || !b.InForm(host.Form()) || b.In(ecosystem, pkg, host.Version()) < least
 	})
 }
 
