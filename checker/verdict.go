@@ -2,6 +2,7 @@ package checker
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"lockchaos/checker/oracle"
@@ -111,6 +112,12 @@ type Finding struct {
 	until time.Duration
 	// tell returns Words. It is nil once the text is written.
 	tell func(*judge) string
+}
+
+// Headline returns the start of Words, which says what happened. The times and the details follow in later sentences.
+func (f Finding) Headline() string {
+	first, _, _ := strings.Cut(f.Words, ". ")
+	return first
 }
 
 // Kind returns the identifier, with the cause if there is one, as in double-grant/state-loss.

@@ -85,8 +85,7 @@ func (t *RunSummary) LockBug() string {
 		if main >= 0 && (i == main || t.Verdict.Findings[main].Follows == i+1) {
 			return ""
 		}
-		words, _, _ := strings.Cut(f.Words, ". ")
-		return words + "; a correct lock never does"
+		return f.Headline() + "; a correct lock never does"
 	}
 	return ""
 }

@@ -41,7 +41,7 @@ func answersAreTrue(x *Failure) (all []breach) {
 		return apart
 	}
 	if x.isUnprotected() && x.hitBy(stepping.Takeover) {
-		all = append(all, breach{fact: ignoresReplica, words: "a replica that lagged took over. " + sentence(x.finding())})
+		all = append(all, breach{fact: ignoresReplica, words: "a replica that lagged took over. " + sentence(x.Headline())})
 	}
 	all = append(all, x.racedSideWrites()...)
 	broken := x.brokenPromise()
@@ -127,7 +127,7 @@ func (x *Failure) lateAfter(take *command) *command {
 
 // emptyPromise returns the breach of a success that the servers do not back.
 func (x *Failure) emptyPromise(answer *history.Event) breach {
-	b := breach{fact: claimsTooMuch, call: string(answer.Do), answer: answer, step: x.mainCommand(answer.Op), words: x.tellCall(answer) + ". " + sentence(x.finding())}
+	b := breach{fact: claimsTooMuch, call: string(answer.Do), answer: answer, step: x.mainCommand(answer.Op), words: x.tellCall(answer) + ". " + sentence(x.Headline())}
 	if lacksMajority(x, b) && !x.is(checker.NoGrant) { // that finding counts the servers itself
 		b.words = fmt.Sprintf("%s, but only %d of the %d servers that it needs had confirmed it", x.tellCall(answer), x.votesFor(answer.Op), x.History.Header.Quorum)
 	}

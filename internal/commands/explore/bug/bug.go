@@ -108,7 +108,7 @@ func (x *Failure) Breaches() (all []Breach) {
 	for _, rule := range rules {
 		found = append(found, rule.breaches(x)...)
 	}
-	found = append(found, breach{fact: hasUnknownStep, call: x.ID, words: x.finding(), vague: true})
+	found = append(found, breach{fact: hasUnknownStep, call: x.ID, words: x.Headline(), vague: true})
 	slices.SortStableFunc(found, func(a, b breach) int {
 		return cmp.Or(cmp.Compare(x.turn(a), x.turn(b)), a.fact.rank()-b.fact.rank())
 	})

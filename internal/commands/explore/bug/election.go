@@ -251,9 +251,9 @@ func (x campaignFailure) tellLast(c election.Candidate, at *history.Event) strin
 		return c.Name + " had sent no command"
 	}
 	if at == x.To && x.isRecent(last) {
-		return fmt.Sprintf("%s still sent commands: at last, %s %s", c.Name, last.title(), x.fate(last))
+		return fmt.Sprintf("%s still sent commands: at last, %s %s", c.Name, last.title(), last.fate())
 	}
-	return fmt.Sprintf("The last command of %s was sent %s before: %s %s", c.Name, election.Seconds(at.T-last.SentAt), last.title(), x.fate(last))
+	return fmt.Sprintf("The last command of %s was sent %s before: %s %s", c.Name, election.Seconds(at.T-last.SentAt), last.title(), last.fate())
 }
 
 func tellEnd(c election.Candidate) string {

@@ -93,4 +93,4 @@ func (x *Failure) citesChange(c *command) bool {
 }
 
 // asFound returns a breach whose facts the checker has already told.
-func (x *Failure) asFound(f fact) breach { return breach{fact: f, words: x.finding()} }
+func (x *Failure) asFound(f fact) breach { return breach{fact: f, words: x.Headline()} }

@@ -22,15 +22,15 @@ func freeLockIsGranted(x *Failure) []breach {
 	}
 	switch {
 	case x.lastingError() != nil:
-		b := breach{fact: failsWhileFree, words: x.finding() + ". Each attempt ended with an error, the last with " + x.lastingError().Text}
+		b := breach{fact: failsWhileFree, words: x.Headline() + ". Each attempt ended with an error, the last with " + x.lastingError().Text}
 		if x.is(checker.Wedge) && !x.staysFree() {
 			b.was = nameOf(string(history.Acquire), leavesLock)
 		}
 		return []breach{b}
 	case !x.is(checker.SleepingWaiter):
-		return []breach{{fact: failsWhileFree, words: x.finding(), vague: !x.staysFree() && !lacksScript(x, breach{})}}
+		return []breach{{fact: failsWhileFree, words: x.Headline(), vague: !x.staysFree() && !lacksScript(x, breach{})}}
 	case x.freedByExpiry():
-		return []breach{{fact: reliesOnSignal, words: x.finding() + ". The last hold had ended without a successful release"}}
+		return []breach{{fact: reliesOnSignal, words: x.Headline() + ". The last hold had ended without a successful release"}}
 	case x.hasFault():
 		return []breach{x.asFound(reliesOnSignal)}
 	}
@@ -48,7 +48,7 @@ func (x *Failure) stoppedByMinority() []breach {
 	if x.is(checker.SleepingWaiter) {
 		b.was = reliesOnSignal.row().name
 	}
-	b.words = x.finding() + ". Only a minority of the servers was unreachable, but "
+	b.words = x.Headline() + ". Only a minority of the servers was unreachable, but "
 	switch host, took := x.slowestTry(); {
 	case took >= x.limits.NearlyOver && !x.is(checker.Orphan):
 		b.words += fmt.Sprintf("%s made no progress for %s, with a lease of %s", callWords(history.Acquire, host), duration.Rounded(took), duration.Rounded(x.ttl))

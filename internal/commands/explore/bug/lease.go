@@ -33,7 +33,7 @@ func leaseIsAsAsked(x *Failure) (all []breach) {
 		}
 	}
 	if all == nil && x.is(checker.LongLease) {
-		all = append(all, breach{fact: setsLongLease, call: string(history.Acquire), words: x.finding(), vague: true})
+		all = append(all, breach{fact: setsLongLease, call: string(history.Acquire), words: x.Headline(), vague: true})
 	}
 	return all
 }
@@ -62,7 +62,7 @@ func (x *Failure) measuredLease() []breach {
 	if h != nil { // a failed acquire can leave the first lease
 		b.step = x.mainCommand(h.grant.Op)
 	}
-	b.words = fmt.Sprintf("we asked for %s, and the lock of a dead holder lasted %s. %s", duration.Rounded(x.ttl), lasted, sentence(x.finding()))
+	b.words = fmt.Sprintf("we asked for %s, and the lock of a dead holder lasted %s. %s", duration.Rounded(x.ttl), lasted, sentence(x.Headline()))
 	return []breach{b}
 }
 
@@ -127,7 +127,7 @@ func (x *Failure) tellNoLease(c *command) string {
 	case died && c.answer == nil:
 		return fmt.Sprintf("%s. %s died between %s and %s", words, c.Host, c.title(), later[i].title())
 	}
-	return fmt.Sprintf("%s. Then %s %s", words, later[i].title(), x.fate(later[i]))
+	return fmt.Sprintf("%s. Then %s %s", words, later[i].title(), later[i].fate())
 }
 
 // shortLease returns the command that has set the last lease of a hold, if that was too short for its holder.

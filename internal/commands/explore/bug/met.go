@@ -60,7 +60,7 @@ func (x *Failure) met(c *command) meeting {
 
 func (x *Failure) metByReplies(c *command) meeting {
 	during := func(h *hold) meeting {
-		return meeting{whose: anothers, words: x.fate(c) + " while " + h.host + " had the lock", rival: h}
+		return meeting{whose: anothers, words: c.fate() + " while " + h.host + " had the lock", rival: h}
 	}
 	if rival := x.extendsBeside(c); rival != nil {
 		return during(rival)
@@ -69,12 +69,12 @@ func (x *Failure) metByReplies(c *command) meeting {
 	isLaterCopy := x.ranBefore(c) && (x.Can.Permits > 1 || !x.precedesParties(c)) // a permit that came back twice also harms later holds
 	switch {
 	case duringHold && x.mayTidyUpEarly(c):
-		return meeting{whose: itsOwn, words: x.fate(c) + " while its client relied on the lock. Then " + x.finding(), was: ignoresHolder.row().name}
+		return meeting{whose: itsOwn, words: c.fate() + " while its client relied on the lock. Then " + x.Headline(), was: ignoresHolder.row().name}
 	case !x.mayHaveEndedHold(c):
 	case c.isLate() && x.isOvertaken(c):
 		return x.overtaken(c)
 	case isLaterCopy, c.Call == stepping.SecondRelease, c.Call == history.Leave && duringHold:
-		return meeting{whose: itsOwn, words: x.fate(c) + ". Then " + x.finding()}
+		return meeting{whose: itsOwn, words: c.fate() + ". Then " + x.Headline()}
 	case !duringHold:
 	case x.Can.Read, x.parties[0].client != c.Client && (x.Can.Permits <= 1 || c.endsAs(history.Gone)):
 		return during(x.parties[0])

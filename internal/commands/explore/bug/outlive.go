@@ -30,7 +30,7 @@ func nothingOutlivesItsHold(x *Failure) (all []breach) {
 		all = append(all, breach{fact: outlivesRelease, step: c, words: words, was: nameOf(string(history.Release), leavesLock)})
 	}
 	if release := x.idleRelease(); release != nil && x.Hangs() && x.waitsAtServer() {
-		words := x.tellCall(x.returns[release.Op]) + ". The lock stayed, and " + x.finding()
+		words := x.tellCall(x.returns[release.Op]) + ". The lock stayed, and " + x.Headline()
 		all = append(all, breach{fact: leavesLock, call: string(history.Release), step: x.mainCommand(release.Op), words: words, decisive: true, was: x.formerNameOfIdleRelease()})
 	}
 	return all
@@ -158,7 +158,7 @@ func (x *Failure) leftByCall() []breach {
 	case e == nil, !x.is(checker.Orphan, checker.Wedge), x.is(checker.Wedge) && x.endsFree(), x.lastingError() != nil:
 		return nil
 	case x.returns[e.Op] == nil, x.mayBeBystander(e):
-		return []breach{{fact: leavesLock, call: string(e.Do), words: x.finding(), vague: true}}
+		return []breach{{fact: leavesLock, call: string(e.Do), words: x.Headline(), vague: true}}
 	}
 	left.call, left.step = string(e.Do), x.mainCommand(e.Op)
 	left.answer = x.returns[e.Op]

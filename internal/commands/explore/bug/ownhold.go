@@ -36,12 +36,12 @@ func changesOnlyItsHold(x *Failure) (all []breach) {
 	}
 	switch x.ID {
 	case checker.ForeignRelease:
-		all = append(all, breach{fact: ignoresOwner, call: string(history.Release), words: x.finding(), vague: true})
+		all = append(all, breach{fact: ignoresOwner, call: string(history.Release), words: x.Headline(), vague: true})
 	case checker.ForeignExtend:
-		all = append(all, breach{fact: ignoresOwner, call: string(history.Extend), words: x.finding(), vague: true})
+		all = append(all, breach{fact: ignoresOwner, call: string(history.Extend), words: x.Headline(), vague: true})
 	case checker.SilentReacquire:
 		retake := lastOf(x.ran, func(c *command) bool { return c.Kind == effect.Took && !c.acquires() })
-		all = append(all, breach{fact: retakesLock, step: retake, words: x.finding()})
+		all = append(all, breach{fact: retakesLock, step: retake, words: x.Headline()})
 	case checker.SharedOwner:
 		all = append(all, x.asFound(isShared))
 	}

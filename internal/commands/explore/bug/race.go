@@ -24,7 +24,7 @@ func (x *Failure) brokenPromise() breach {
 			return breach{fact: ignoresHolder, step: write, words: words}
 		}
 	}
-	return breach{fact: ignoresHolder, words: x.finding() + x.assumedLease(), vague: true}
+	return breach{fact: ignoresHolder, words: x.Headline() + x.assumedLease(), vague: true}
 }
 
 // uncommittedAt returns a rival's write that had run before write, but was committed only after it. It returns nil if
@@ -56,7 +56,7 @@ func (x *Failure) usedOtherKeys() []breach {
 	}
 	return []breach{{
 		fact: ignoresHolder, step: x.mainCommand(x.parties[1].grant.Op), decisive: true, was: nameOf(string(history.Acquire), claimsTooMuch),
-		words: x.finding() + ". The two holders wrote different keys",
+		words: x.Headline() + ". The two holders wrote different keys",
 	}}
 }
 
@@ -84,7 +84,7 @@ func (x *Failure) racedSideWrites() (all []breach) {
 		if rival == nil || x.leaseIsOver(rival, x.mainCommand(rival.grant.Op).SentAt) {
 			continue
 		}
-		words := fmt.Sprintf("%s. That command then %s", x.tellRace(rival, c), x.fate(c))
+		words := fmt.Sprintf("%s. That command then %s", x.tellRace(rival, c), c.fate())
 		all = append(all, breach{fact: ignoresHolder, step: c, suspect: true, words: words})
 	}
 	return all

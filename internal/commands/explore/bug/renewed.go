@@ -16,7 +16,7 @@ import (
 // Rule 6: a live hold is renewed, or its holder is told. The facts are what became of its last renewal.
 func renewedOrTold(x *Failure) (all []breach) {
 	if x.is(checker.EndlessOverlap) {
-		return []breach{{fact: ignoresLoss, words: "the server had ended a session. " + x.finding()}}
+		return []breach{{fact: ignoresLoss, words: "the server had ended a session. " + x.Headline()}}
 	}
 	h := x.unrenewed()
 	if h == nil {
@@ -36,7 +36,7 @@ func renewedOrTold(x *Failure) (all []breach) {
 	case fault != "":
 		note(goesUnnoticed, nil, "A fault held up its messages at that time")
 	case inHold && x.keepsFailing(h, last):
-		note(hasNoEffect, last, "The server rejected its renewals: the last "+x.fate(last))
+		note(hasNoEffect, last, "The server rejected its renewals: the last "+last.fate())
 	case inHold && x.failedOrSlow(last), last != nil && last.Replied == 0:
 		note(stopsAfterError, last, "The last renewal of its client "+x.mishap(last)+", and none followed in time")
 	case x.hitRenewal(h, last):
@@ -46,7 +46,7 @@ func renewedOrTold(x *Failure) (all []breach) {
 	case !inHold:
 		note(neverStarts, nil, "No renewal of this lock arrived in time")
 	case x.wasIdle(last):
-		note(hasNoEffect, last, "Its last renewal "+x.fate(last)+", and did not keep the lock")
+		note(hasNoEffect, last, "Its last renewal "+last.fate()+", and did not keep the lock")
 	case !last.isUnsure || x.leaseIsOver(h, last.RanAt):
 		note(stopsEarly, last, "Its last renewal ran "+duration.Rounded(last.RanAt-h.grant.T)+" after the grant")
 	}
@@ -103,7 +103,7 @@ func (x *Failure) mishap(c *command) string {
 	if c.Ran && c.Replied != 0 {
 		return "took " + duration.Rounded(x.events[c.Replied-1].T-c.SentAt)
 	}
-	return x.fate(c)
+	return c.fate()
 }
 
 // hitRenewal reports whether a deviation has met the client after its last renewal. It may have kept the next one back.

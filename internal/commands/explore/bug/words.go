@@ -47,17 +47,12 @@ func (c *command) String() string {
 var verbs = map[effect.Kind]string{effect.Took: "overwrote", effect.Extended: "extended", effect.Shortened: "shortened", effect.Removed: "removed"}
 
 // fate says what became of a command. Only a schedule with a trace has the text of a reply.
-func (t *Trace) fate(c *command) string {
+func (c *command) fate() string {
 	switch {
 	case c.Ran && c.Replied == 0:
 		return "got no reply"
 	case c.Note != 0:
-		note := t.events[c.Note-1]
-		text := strings.TrimSuffix(note.Text, note.Remark)
-		_, reply, _ := strings.Cut(text[max(0, strings.LastIndex(text, history.Arrow)):], history.Arrow)
-		reply, _, _ = strings.Cut(reply, ". ")
-		reply, _, _ = strings.Cut(reply, " (")
-		return fmt.Sprintf("got the reply %.80q", strings.TrimSuffix(reply, "."))
+		return fmt.Sprintf("got the reply %.80q", c.Reply)
 	case c.Ran:
 		return "ran"
 	}
@@ -78,17 +73,11 @@ func (t *Trace) tellCall(answer *history.Event) string {
 	words := callWords(answer.Do, answer.Host) + " " + outcome(answer)
 	switch c := t.mainCommand(answer.Op); {
 	case c != nil && !c.isLate():
-		return words + " after " + c.title() + " " + t.fate(c)
+		return words + " after " + c.title() + " " + c.fate()
 	case c == nil && !t.Threaded:
 		return words + " without a command for the lock"
 	}
 	return words
-}
-
-// finding returns the first sentence of the checker, which says what happened.
-func (x *Failure) finding() string {
-	first, _, _ := strings.Cut(x.Words, ". ")
-	return first
 }
 
 // sentence adds the capital and the full stop. The name of a host keeps its small letter.

@@ -24,6 +24,7 @@ type Step struct {
 	Keys      []string   // the first key of a command, or those of a script; nil for SQL
 	Arguments []string   // after Keys, if one of them may be an owner value
 	SQL       *SQLStep   // nil for Redis, and before the step has run
+	Reply     string     // the start of the server's reply; "" without a Note
 	Writes    bool
 	Asked     bool // a candidate has sent it to tell us whether it leads
 

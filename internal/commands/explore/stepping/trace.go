@@ -103,14 +103,27 @@ func (p *play) noteCommand(c *connection, m *command, reply tracedReply) {
 	p.log.Add(e)
 	if m.step != nil {
 		m.step.Note, _ = p.log.Last()
+		m.step.Reply = startOf(p.plain(reply.text))
 	}
 }
 
 // note returns the event for a command and its reply.
 func (p *play) note(c *connection, h *actor, op int64, command, reply string) history.Event {
-	plain := strings.NewReplacer(p.log.name, LockName, strings.TrimSuffix(p.log.name, LockName)+"other-", "other-")
 	return history.Event{
 		Kind: history.Note, Code: history.CodeCommand, Host: h.name, Node: p.standby.serverAt(c.node), Op: op,
-		Text: strings.ToValidUTF8(plain.Replace(command+history.Arrow+reply), "?"),
+		Text: p.plain(command + history.Arrow + reply),
 	}
+}
+
+// plain gives the keys in a text the names that they have in every run.
+func (p *play) plain(text string) string {
+	names := strings.NewReplacer(p.log.name, LockName, strings.TrimSuffix(p.log.name, LockName)+"other-", "other-")
+	return strings.ToValidUTF8(names.Replace(text), "?")
+}
+
+// startOf leaves out the explanations that a server adds to an error.
+func startOf(reply string) string {
+	reply, _, _ = strings.Cut(reply, ". ")
+	reply, _, _ = strings.Cut(reply, " (")
+	return strings.TrimSuffix(reply, ".")
 }
