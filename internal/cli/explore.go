@@ -19,7 +19,6 @@ import (
 	"lockchaos/internal/cli/hostcmd"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/explore"
-	"lockchaos/internal/commands/inventory"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/report"
@@ -155,7 +154,7 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 	stderr := clean.NewScreen(os.Stderr)
 	width, live := show.Terminal(stderr)
 	progress := report.NewStatus(stderr, live, width)
-	f.Progress, f.Place, f.Known = progress.Show, hostcmd.Place(ctx), inventory.KnownCauseOn(f.Nodes)
+	f.Progress, f.Place = progress.Show, hostcmd.Place(ctx)
 	f.tellEarly(stderr, progress)
 	found, err := explore.Search(ctx, f.Options)
 	progress.Clear()

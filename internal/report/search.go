@@ -69,7 +69,7 @@ func (t *RunSummary) CauseLines() (lines []string) {
 	}
 	lines = append(lines, "cause: "+causeWords(c))
 	if c.Bug != "" {
-		lines = append(lines, clean.Line("bug: "+c.Bug, maxWords))
+		lines = append(lines, clean.Line("bug: "+c.Known.Title(c.Bug), maxWords))
 	}
 	if k := c.Known; k != nil {
 		lines = append(lines, clean.Line(fmt.Sprintf("known: %s, %s. %s", k.Label(), k.Summary, k.Address), maxWords))
@@ -153,7 +153,7 @@ func bugLines(b *results.Bug) []string {
 	if b == nil {
 		return nil
 	}
-	lines := []string{b.Name + ": " + b.Harm + ". " + b.Summary + codeOf(*b), "Trigger: " + b.Takes + "."}
+	lines := []string{b.Title() + ": " + b.Harm + ". " + b.Summary + codeOf(*b), "Trigger: " + b.Takes + "."}
 	if b.Remedy != "" {
 		lines = append(lines, "To do: "+b.Remedy)
 	}

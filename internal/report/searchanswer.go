@@ -97,7 +97,7 @@ func (v View) bugs(all []results.Bug) []document.Block {
 	list, named := document.List{IsNumbered: true}, []string(nil)
 	for i, b := range all {
 		if v.isBrief() && i >= mostBrief {
-			named = append(named, b.Name)
+			named = append(named, b.Title())
 			continue
 		}
 		list.Items = append(list.Items, bugItem(map[bugKind]string{documentedLimit: "A documented limit, ", acceptedBug: "Accepted, "}[kindOf(b)], b))
@@ -110,17 +110,10 @@ func (v View) bugs(all []results.Bug) []document.Block {
 
 func bugItem(lead string, b results.Bug) document.Item {
 	lines := bugLines(&b)
-	return document.Item{Text: lead + lines[0] + knownAs(b), Parts: lines[1:]}
-}
-
-func knownAs(b results.Bug) string {
-	if b.Known == nil {
-		return ""
+	if b.Known != nil && b.Known.Condition != "" {
+		lines[0] += " It occurs only if " + b.Known.Condition + "."
 	}
-	if b.Known.Condition != "" {
-		return " Known as " + b.Known.Name + ". It occurs only if " + b.Known.Condition + "."
-	}
-	return " Known as " + b.Known.Name + "."
+	return document.Item{Text: lead + lines[0], Parts: lines[1:]}
 }
 
 // trace shows the steps that lead to a bug.
@@ -128,7 +121,7 @@ func (v View) trace(number int, b results.Bug, t *RunSummary) document.Details {
 	summary := fmt.Sprintf("How bug %d happens (-v and the report show every step):", number)
 	var sightings document.Paragraph
 	if v.Page != nil {
-		summary = fmt.Sprintf("How bug %d happens: %s", number, b.Name)
+		summary = fmt.Sprintf("How bug %d happens: %s", number, b.Title())
 		sightings = document.Paragraph{Style: document.Aside, Text: fmt.Sprintf("Occurrences: %d. Triggers: %s. Effects: %s. Causes: %s.",
 			b.Count, strings.Join(b.Triggers, ", "), strings.Join(b.Harms, ", "), strings.Join(b.Causes, ", "))}
 	}

@@ -86,7 +86,7 @@ func writeUpstream(w io.Writer, t *RunSummary, h *history.History) error {
 		u.end = min(u.end, slices.Max(u.found.Events))
 	}
 	if b := t.bug(); b != nil {
-		fmt.Fprintf(u, "## %s: %s\n\n%s The harm: %s. Trigger: %s.\n", md(u.title()), md(b.Name), md(b.Summary+codeOf(*b)), md(b.Harm), md(b.Takes))
+		fmt.Fprintf(u, "## %s: %s\n\n%s The harm: %s. Trigger: %s.\n", md(u.title()), md(b.Title()), md(b.Summary+codeOf(*b)), md(b.Harm), md(b.Takes))
 	} else if x := t.Manifest.Incident; x != nil {
 		fmt.Fprintf(u, "## %s: %s\n\n%s\n", md(u.title()), md(x.Kind), md(x.Story))
 	} else {

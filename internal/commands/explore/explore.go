@@ -44,8 +44,6 @@ type Options struct {
 	Shard     *results.Shard
 	Only      []string // names of situations and deviations; nil for all
 	Accept    string   // a file with the bugs and causes that do not fail the search
-	// Known, if set, looks up a bug or a cause in the record of known bugs. command is that of the host.
-	Known func(command []string, cause string) *results.KnownBug
 
 	// Progress is called after each schedule. line describes the state of the search.
 	Progress func(line func() string)
@@ -95,7 +93,7 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if o.Confirmed != nil {
 		plan.Confirmed = func(early *search.Report) {
 			early.Machine = site.about
-			o.lookUp(early)
+			lookUp(early)
 			o.Confirmed(early)
 		}
 	}
@@ -117,7 +115,7 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if err == nil && isUsersHost(plan.Subject) {
 		plan.Locate(ctx, found)
 	}
-	o.lookUp(found)
+	lookUp(found)
 	if err == nil && o.For == 0 && plan.Scout == nil { // with the real lease in real time, a trial takes too long
 		o.tryRemedies(ctx, site, found)
 	}

@@ -3,32 +3,39 @@ package explore
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
 	"lockchaos/internal/commands/explore/cause"
 	"lockchaos/internal/commands/explore/search"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/libraries/knownbug"
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/gate"
 )
 
 // lookUp marks the bugs that the record has.
-func (o Options) lookUp(found *search.Report) {
+func lookUp(found *search.Report) {
+	s := found.Subject
+	lock := scenario.Lock{System: s.System, Command: s.Command, Layout: scenario.Layout(strconv.Itoa(s.Nodes))}
+	lock.Breaker = s.Options["breaker"] == true
 	for i := range found.Cases {
-		c := &found.Cases[i]
-		if o.Known != nil && c.Bug != "" {
-			c.Known = o.Known(found.Subject.Command, c.Bug)
-			c.Newer = o.versionWithout(found.Subject.Command, c.Bug)
+		if c := &found.Cases[i]; c.Bug != "" {
+			c.Known, c.Newer = knownbug.Find(knownbug.Sighting{Lock: lock, Step: c.Bug}), versionWithout(lock, c.Bug)
 		}
 	}
 }
 
 // versionWithout returns the newest version that we ran, if it is newer and the record has no such bug for it.
-func (o Options) versionWithout(command []string, bug string) string {
-	library, _ := libraries.OfCommand(command) // the search has checked it
-	if library == nil || library.Newer() == "" || o.Known(library.At(library.Newer()).Command(), bug) != nil {
+func versionWithout(lock scenario.Lock, bug string) string {
+	library, _ := libraries.OfCommand(lock.Command) // the search has checked it
+	if library == nil || library.Newer() == "" {
+		return ""
+	}
+	lock.Command = library.At(library.Newer()).Command()
+	if knownbug.Find(knownbug.Sighting{Lock: lock, Step: bug}) != nil {
 		return ""
 	}
 	return library.Newer()

@@ -158,7 +158,7 @@ func TestRandomFaultsFindWhatNobodyStaged(t *testing.T) {
 		o := options(0, "random", lock)
 		o.TTL = 8 * time.Second
 		c, _ := simulated(t, o, nil)
-		expect(t, c, results.ExitUnexpected, "a late command removed the lock", "the known bug late-release")
+		expect(t, c, results.ExitUnexpected, "a late command removed the lock", "the known bug redsync/late-release")
 		if x := c.result.Locks()[0].Example(tally.StaleMessage.Name); x == nil || x.Lost == 0 {
 			t.Errorf("%s loses no update by a late command", lock)
 		}

@@ -58,6 +58,12 @@ func Covers(name, bug string) bool {
 	return Findings(bug)[0] == finding && (!hasCall || strings.HasPrefix(bug, call+"-"))
 }
 
+// Includes reports whether a name is that of a bug of hammer, or that of its finding without the cause.
+func Includes(name, bug string) bool {
+	hasCauses := name == checker.DoubleGrant || name == checker.EarlyLoss
+	return name == bug || hasCauses && strings.HasPrefix(bug, name)
+}
+
 // Read returns the names in a file with one name in each line. # begins a comment. Without a path, there are none.
 func Read(path string) ([]string, error) {
 	if path == "" {
@@ -103,7 +109,7 @@ func IsName(name string) bool {
 // advice ends the error about an unknown name.
 func advice(name string) string {
 	if strings.Contains(name, "/") {
-		return ": for a known bug, write the name that begins its entry in the answer, such as acquire-runs-twice"
+		return ": for a known bug, write the name that the answer has in brackets after it, such as acquire-runs-twice"
 	}
 	var alike []string
 	if subject, _, hasMore := strings.Cut(name, "-"); hasMore {

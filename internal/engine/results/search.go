@@ -59,6 +59,9 @@ type Bug struct {
 	Known    *KnownBug `json:"known,omitempty"`
 }
 
+// Title names the bug for a reader.
+func (b Bug) Title() string { return b.Known.Title(b.Name) }
+
 // Cause describes the schedules of a search that show one symptom of a bug.
 type Cause struct {
 	Name string `json:"name"`
@@ -97,6 +100,15 @@ type KnownBug struct {
 
 // IsLimit reports whether the library documents the behaviour. k may be nil.
 func (k *KnownBug) IsLimit() bool { return k != nil && k.Kind == "limit" }
+
+// Title leads with the name of the known bug. The name that a command gives to the failure follows in brackets, because
+// accept files need it. k may be nil.
+func (k *KnownBug) Title(failure string) string {
+	if k == nil {
+		return failure
+	}
+	return k.Name + " (" + failure + ")"
+}
 
 // Label returns the name of the entry, and says whether it is a documented limit or has a condition.
 func (k *KnownBug) Label() string {

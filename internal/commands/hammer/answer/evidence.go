@@ -81,7 +81,7 @@ func (t table) bugs(dir string, isAccepted bool) (all []document.Block) {
 				e, about = saved.Shrunk, "chaos has shrunk the round to "+plural.Count(*saved.Fewest, "fault")+", and the bug is still there."
 			}
 			blocks := w.told(about, *e, cmp.Or(saved.File, saved.Run, m.Run))
-			all = append(all, document.Details{Summary: l.Name + ", the bug " + m.Name, IsFolded: isAccepted, Class: "panel", Blocks: blocks})
+			all = append(all, document.Details{Summary: l.Name + ", the bug " + m.Title(), IsFolded: isAccepted, Class: "panel", Blocks: blocks})
 		}
 	}
 	return all

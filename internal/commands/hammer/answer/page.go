@@ -98,7 +98,7 @@ func (t table) title() string {
 func (t table) worstFailure() string {
 	for _, l := range t.locks {
 		if i := slices.IndexFunc(l.Bugs(), func(m tally.Bug) bool { return !t.r.Accepts(m) }); i >= 0 {
-			return l.Name + " has the bug " + l.Bugs()[i].Name
+			return l.Name + " has the bug " + l.Bugs()[i].Title()
 		}
 	}
 	if locks := locksOf(t.r, func(row *tally.Row) bool { return row.Guarded && row.Wrong != nil }); locks != nil {

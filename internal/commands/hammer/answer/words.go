@@ -116,13 +116,15 @@ func problems(r *tally.Result) (all, accepted []string) {
 			switch {
 			case m.IsStock && slices.Contains(tableOf(r).faultCell(l, catalogue.LateCommand).Notes, stockRedsync):
 			case m.IsStock && m.Name == checker.Orphan:
-				accepted = append(accepted, fmt.Sprintf("%s has a bug that does not fail the test: %s. %s", l.Name, m.Words, knownBug(m)))
+				accepted = append(accepted, fmt.Sprintf("%s has the known bug %s, which does not fail the test: %s. %s", l.Name, m.Title(), m.Words, fixOfKnown(m)))
 			case m.IsStock:
-				accepted = append(accepted, fmt.Sprintf("%s has %s, which does not fail the test. %s", l.Name, m.Name, knownBug(m)))
+				accepted = append(accepted, fmt.Sprintf("%s has the known bug %s, which does not fail the test. %s", l.Name, m.Title(), fixOfKnown(m)))
 			case r.Accepts(m):
-				accepted = append(accepted, fmt.Sprintf("Accepted, and still there: %s in %s.", m.Name, l.Name))
+				accepted = append(accepted, fmt.Sprintf("Accepted, and still there: %s in %s.", m.Title(), l.Name))
+			case m.Known != "":
+				all = append(all, fmt.Sprintf("FAILED: %s has the known bug %s. %s. %s", l.Name, m.Title(), m.Words, fixOfKnown(m)))
 			default:
-				all = append(all, strings.TrimSpace(fmt.Sprintf("FAILED: %s has the bug %s. %s. %s", l.Name, m.Name, m.Words, knownBug(m))))
+				all = append(all, fmt.Sprintf("FAILED: %s has the bug %s. %s.", l.Name, m.Name, m.Words))
 			}
 		}
 	}
@@ -163,16 +165,15 @@ func problems(r *tally.Result) (all, accepted []string) {
 	return slices.DeleteFunc(all, seenBefore()), slices.DeleteFunc(accepted, seenBefore())
 }
 
-func knownBug(m tally.Bug) string {
+// fixOfKnown says what to do about a known bug.
+func fixOfKnown(m tally.Bug) string {
 	switch {
-	case m.Known == "":
-		return ""
-	case strings.Contains(m.Known, "/"):
-		return "It is the known bug " + m.Known + ": see docs/bugs.md."
+	case !m.IsOfBuiltIn():
+		return joined(m.Remedy, "See docs/bugs.md.")
 	case m.IsStock:
-		return "It is the known bug " + m.Known + " of stock redsync. " + remedies.Redsync
+		return remedies.Redsync
 	}
-	return "It is the known bug " + m.Known + " of redsync, and your shorter waits make it more likely. " + remedies.Redsync
+	return "Your shorter waits make it more likely. " + remedies.Redsync
 }
 
 func seenBefore() func(string) bool {

@@ -10,8 +10,8 @@ import (
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/engine/accept"
-	"lockchaos/internal/engine/libraries/bugs"
-	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/engine/libraries/knownbug"
+	"lockchaos/internal/engine/results"
 )
 
 // This file applies the list of known bugs and --accept to the bugs of a verdict.
@@ -28,46 +28,46 @@ type Bug struct {
 	// Known names the bug in the list of known bugs. IsStock is set if the library has it with its default settings.
 	Known   string `json:"known,omitempty"`
 	IsStock bool   `json:"is_stock,omitempty"`
+	// Remedy is that of the known bug of a library, for its version.
+	Remedy string `json:"remedy,omitempty"`
 	// Runs counts the runs that had it. Results up to 0.11.0 lack it. Like Exhibit, it is set only in Counts.Bugs.
 	Runs    int               `json:"runs,omitempty"`
 	Exhibit *evidence.Exhibit `json:"exhibit,omitempty"`
 }
 
-// redsyncUse says whether a lock is redsync, and how it is set.
-type redsyncUse int
-
-const (
-	noRedsync redsyncUse = iota
-	stockRedsync
-	hastyRedsync // it does not wait for each reply
-)
-
-func redsyncUseOf(l scenario.Lock) redsyncUse {
-	switch {
-	case l.System == locks.External || !l.Topology().Redsync || l.Breaker:
-		return noRedsync
-	case l.FailFast || l.ContextTimeout || l.ReadTimeout != 0:
-		return hastyRedsync
+// KnownName returns the name of the known bug as LIBRARY/BUG, or "".
+func (m Bug) KnownName() string {
+	if m.IsOfBuiltIn() {
+		return knownbug.LateRelease
 	}
-	return stockRedsync
+	return m.Known
+}
+
+// IsOfBuiltIn reports whether the bug is the known one of redsync in a built-in lock.
+func (m Bug) IsOfBuiltIn() bool { return m.Known == lateRelease }
+
+// lateRelease is the value of Known for the one known bug of the built-in locks.
+const lateRelease = "late-release"
+
+// Title names the bug for a reader. It leads with the known bug, if there is one.
+func (m Bug) Title() string {
+	if m.Known == "" {
+		return m.Name
+	}
+	return (&results.KnownBug{Name: m.KnownName()}).Title(m.Name)
 }
 
 // Accepts reports whether the user has accepted a bug, by its name or by its finding. A known bug of a library with
 // its default settings needs no such entry.
 func (r *Result) Accepts(m Bug) bool {
-	return m.IsStock || slices.ContainsFunc(r.Accept, m.isNamed)
-}
-
-func (m Bug) isNamed(name string) bool {
-	hasCauses := name == checker.DoubleGrant || name == checker.EarlyLoss
-	return name == m.Name || hasCauses && strings.HasPrefix(m.Name, name)
+	return m.IsStock || slices.ContainsFunc(r.Accept, func(name string) bool { return accept.Includes(name, m.Name) })
 }
 
 func (c *counter) countBugs() {
 	n := c.counts
 	for _, b := range c.Verdict.Bugs {
 		m := Bug{Name: b.Name, Words: c.Evidence.WithFaults(b), Run: c.Dir, From: b.From, To: b.To}
-		m.Known, m.IsStock = c.lookUp(b)
+		c.lookUp(&m, b)
 		switch b.Certainty {
 		case checker.Proved:
 			m.Exhibit = c.Evidence.OfBug(b)
@@ -83,31 +83,31 @@ func (c *counter) countBugs() {
 	}
 }
 
-// lookUp names a library's known bug if a fault has aimed at the moment that shows it, or if an acquire that timed out
-// has left the key. isStock is set if the library has it at its defaults, so that the user cannot fix it.
-func (c *counter) lookUp(b checker.Bug) (known string, isStock bool) {
-	isShown := func(name string) bool { return slices.Contains(accept.Findings(name), b.Name) }
-	isAimed := len(c.Verdict.Trials) > 0 && c.kindOf(c.Verdict.Trials[0].Number).Leads
-	for _, listed := range listedBugs(c.Scenario) {
-		isAlike := slices.ContainsFunc(listed.Shows, isShown) || Bug{Name: b.Name}.isNamed(strings.ReplaceAll(listed.Finding, "/", "-"))
-		if isAimed && isAlike || b.FollowsTimeout && slices.Contains(listed.Shows, "acquire-outlives-error") {
-			return listed.Library.Name + "/" + listed.Name(), true
+// lookUp names the known bug of a built-in lock. For a library at its defaults, it does so only if a fault has aimed at
+// the moment that shows the bug, or if an acquire that timed out has left the key.
+func (c *counter) lookUp(m *Bug, b checker.Bug) {
+	l := c.Scenario.Lock
+	known := knownbug.Find(knownbug.Sighting{Lock: l, Finding: b.Name})
+	if l.System != locks.External {
+		if known != nil && known.Name == knownbug.LateRelease {
+			m.Known, m.IsStock = lateRelease, !l.FailFast && !l.ContextTimeout && l.ReadTimeout == 0 // it waits for each reply
+		}
+		return
+	}
+	for name := range l.Settings {
+		if !strings.HasPrefix(name, "own_") { // these keep the defaults
+			return
 		}
 	}
-	if use := redsyncUseOf(c.Scenario.Lock); use != noRedsync && b.Cause == checker.CauseStaleMessage {
-		return "late-release", use == stockRedsync
+	if isAimed := len(c.Verdict.Trials) > 0 && c.kindOf(c.Verdict.Trials[0].Number).Leads; !isAimed {
+		known = nil
 	}
-	return "", false
-}
-
-// listedBugs returns those of a library at its defaults. The settings own_* keep these.
-func listedBugs(s *scenario.Scenario) []*bugs.Bug {
-	for name := range s.Lock.Settings {
-		if !strings.HasPrefix(name, "own_") {
-			return nil
-		}
+	if known == nil && b.FollowsTimeout {
+		known = knownbug.Find(knownbug.Sighting{Lock: l, Step: "acquire-outlives-error"})
 	}
-	return bugs.OfHost(s.Lock.Command, len(s.DataNodes()), bugs.Unchecked)
+	if known != nil {
+		m.Known, m.IsStock, m.Remedy = known.Name, true, known.Remedy
+	}
 }
 
 func addByName(all *[]Bug, m Bug) (isNew bool) {
@@ -153,5 +153,5 @@ func (r *Result) Noted(l *Lock) (rest []Bug) {
 
 // DoubtAbout words a doubt.
 func DoubtAbout(l *Lock, m Bug) string {
-	return fmt.Sprintf("%s may have the bug %s, but this machine was too busy to tell. Repeat the test on a less busy machine", l.Name, m.Name)
+	return fmt.Sprintf("%s may have the bug %s, but this machine was too busy to tell. Repeat the test on a less busy machine", l.Name, m.Title())
 }

@@ -67,12 +67,15 @@ func (r *Result) Describe() *results.Result {
 			check := results.Check{Lock: l.Series, Name: l.Series + ": " + m.Name, Status: results.Known, Words: m.Words, Run: m.Run, Incident: m.Name}
 			check.Run = cmp.Or(l.Evidence(m.Name).Run, m.Run)
 			check.Seen, check.Explore = m.Runs, l.Explore
+			if m.Known != "" {
+				check.Words = "the known bug " + m.KnownName() + ": " + m.Words
+			}
 			for _, row := range l.Rows {
 				check.Runs += row.Runs
 			}
 			if !r.Accepts(m) {
 				check.Status, d.ExitCode = results.Failed, results.ExitUnexpected
-				sentences = append(sentences, fmt.Sprintf("Bug in %s: %s.", l.Name, m.Name))
+				sentences = append(sentences, fmt.Sprintf("Bug in %s: %s.", l.Name, m.Title()))
 			}
 			d.Checks = append(d.Checks, check)
 		}

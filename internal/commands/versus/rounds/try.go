@@ -135,5 +135,5 @@ func (c *cell) knownBug(x *try) *results.KnownBug {
 	if !isStale || x.of.KeptAway {
 		return nil
 	}
-	return knownbug.OfFinding(c.Column.Lock.System, checker.StaleHolder)
+	return knownbug.Find(knownbug.Sighting{Lock: c.Column.Lock, Finding: checker.StaleHolder})
 }

@@ -144,6 +144,9 @@ func read(dir fs.FS) (all []*Bug, err error) {
 // Name returns the name of the bug within its library.
 func (b *Bug) Name() string { return strings.TrimSuffix(path.Base(b.File), ".yaml") }
 
+// FullName returns LIBRARY/BUG, as results and answers have it.
+func (b *Bug) FullName() string { return b.Library.Name + "/" + b.Name() }
+
 func (b *Bug) check() error {
 	id := "x_lockchaos-" + b.Library.Name + "-" + b.Name()
 	incomplete := b.Modified.IsZero() || b.Summary == "" || b.Details == "" || len(b.Affected) == 0 || len(b.Affected[0].Versions) == 0

@@ -37,7 +37,7 @@ var oldCauses string
 // HasName reports whether a search shows the bug under the name of a wrong step or of a cause.
 func (b *Bug) HasName(name string) bool {
 	for line := range strings.Lines(oldCauses) {
-		if words := strings.Fields(line); words[0] == b.Library.Name+"/"+b.Name() && slices.Contains(words[1:], name) {
+		if words := strings.Fields(line); words[0] == b.FullName() && slices.Contains(words[1:], name) {
 			return true
 		}
 	}

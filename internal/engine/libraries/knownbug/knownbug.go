@@ -1,26 +1,64 @@
-// Package knownbug turns an entry of the list of known bugs into the form that a result saves.
+// Package knownbug finds the entry of the list of known bugs that explains a failure, for every command.
 package knownbug
 
 import (
+	"slices"
+	"strings"
+
+	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/accept"
+	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/libraries/bugs"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/engine/scenario"
 )
 
-// OfFinding returns the known bug that shows as a kind of finding on a built-in lock, or nil.
-func OfFinding(lock, finding string) *results.KnownBug {
-	for _, b := range bugs.All() {
-		if b.Lock == lock && b.Finding == finding {
-			return Entry(b)
-		}
-	}
-	return nil
+// Sighting is a failure of a lock. It has either a Step or a Finding.
+type Sighting struct {
+	Lock scenario.Lock
+	// Step is the name that explore gives to a wrong step or to its cause, such as acquire-hits-next-hold.
+	Step string
+	// Finding is the checker's name of a bug, such as double-grant-stale-message.
+	Finding string
 }
 
-// Entry leaves out the remedy, which depends on the version of the library.
-func Entry(b *bugs.Bug) *results.KnownBug {
-	known := &results.KnownBug{Name: b.Library.Name + "/" + b.Name(), Summary: b.Summary, Kind: b.Kind, Condition: b.Condition}
+// LateRelease is the bug that each built-in lock with redsync has, unless it uses our redsync wrapper.
+const LateRelease = "redsync/late-release"
+
+// Find returns the known bug that a sighting shows, with the remedy for the version of the lock. It returns nil if there is none.
+func Find(s Sighting) *results.KnownBug {
+	l := s.Lock
+	candidates := bugs.OfHost(l.Command, l.Topology().Nodes, bugs.Unchecked)
+	for _, b := range bugs.All() {
+		if b.Lock == l.System || b.FullName() == LateRelease && l.Topology().Redsync && l.System != locks.External && !l.Breaker {
+			candidates = append(candidates, b)
+		}
+	}
+	i := slices.IndexFunc(candidates, s.shows)
+	if i < 0 {
+		return nil
+	}
+	b := candidates[i]
+	known := &results.KnownBug{Name: b.FullName(), Summary: b.Summary, Kind: b.Kind, Condition: b.Condition, Option: b.Option}
 	if len(b.References) > 0 {
 		known.Address = b.References[0].URL
 	}
+	version := b.Affected[0].Versions[0]
+	if library, _ := libraries.OfCommand(l.Command); library != nil {
+		version = library.Version()
+	}
+	known.Remedy = b.Remedy(version)
 	return known
+}
+
+func (s Sighting) shows(b *bugs.Bug) bool {
+	if s.Step != "" {
+		return b.HasName(s.Step)
+	}
+	if slices.ContainsFunc(b.Shows, func(step string) bool { return slices.Contains(accept.Findings(step), s.Finding) }) {
+		return true
+	}
+	// Our own code around redsync may cause the finding of that entry, too.
+	isOfEntry := s.Lock.System == locks.External || b.Lock == s.Lock.System
+	return isOfEntry && accept.Includes(strings.ReplaceAll(b.Finding, "/", "-"), s.Finding)
 }
