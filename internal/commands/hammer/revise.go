@@ -3,7 +3,6 @@ package hammer
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"lockchaos/internal/commands/hammer/year"
@@ -22,8 +21,8 @@ func (r *Result) Revise(assume []string, budget string) error {
 	report := []string{"report", r.Dir}
 	set := func(flag, name, value string) {
 		report = append(report, "--"+flag, value)
-		earlier := regexp.MustCompile(fmt.Sprintf(` --%s ('\s*%[2]s[^']*'|%[2]s\S*)`, flag, regexp.QuoteMeta(name)))
-		r.counts.Command = earlier.ReplaceAllString(r.counts.Command, "") + " --" + flag + " " + program.Quote(value)
+		isEarlier := func(old string) bool { return strings.HasPrefix(strings.TrimSpace(old), name) }
+		r.counts.Command = program.ParseCall(r.counts.Command).Without(flag, isEarlier).With(flag, value).String()
 	}
 	for _, text := range assume {
 		name, _, _ := strings.Cut(text, "=")

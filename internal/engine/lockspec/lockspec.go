@@ -8,7 +8,6 @@ package lockspec
 
 import (
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"maps"
@@ -253,19 +252,4 @@ func OfCommand(command []string) Spec {
 		s.head += "''" // or the end of its last word would be read as a setting
 	}
 	return s
-}
-
-// InCall returns the values of --locks and --lock in a saved call, in the order of their columns. Each flag of the
-// call has the form --NAME=VALUE.
-func InCall(call []string) []string {
-	var listed, own []string
-	for _, arg := range call {
-		switch flag, value, _ := strings.Cut(arg, "="); flag {
-		case "--locks":
-			listed, _ = csv.NewReader(strings.NewReader(value)).Read() // a damaged list names no lock
-		case "--lock":
-			own = append(own, value)
-		}
-	}
-	return append(listed, own...)
 }

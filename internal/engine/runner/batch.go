@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/shlex"
 	"github.com/redis/go-redis/v9"
 
 	"lockchaos/internal/client/locks"
@@ -402,13 +401,7 @@ func repeat(s *scenario.Scenario, world, guard string, seed int64) string {
 const DefaultSeed = 1
 
 // ScenarioOfCommand returns the scenario or file in a command that repeats a run.
-func ScenarioOfCommand(cmd string) string {
-	words, _ := shlex.Split(cmd) // after an error, it returns the words before it
-	if len(words) < 3 {
-		return ""
-	}
-	return words[2]
-}
+func ScenarioOfCommand(cmd string) string { return program.ParseCall(cmd).Word(2) }
 
 // IsSimulated reports whether the runs are in virtual time.
 func (b Batch) IsSimulated() bool { return b.WorldName == scenario.Simulation }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"lockchaos/checker"
 	"lockchaos/checker/trial"
@@ -15,7 +14,6 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/duration"
-	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
 	"lockchaos/workloads"
@@ -238,24 +236,16 @@ func (t table) shareCommand(page string) string {
 }
 
 // program is the name under which the user has called chaos.
-func (t table) program() string {
-	name, _, _ := strings.Cut(t.r.Command, " hammer")
-	name, _, _ = strings.Cut(name, " versus")
-	return name
-}
-
-// widerFlags matches the flags that one fault replaces. A fault of the holder has no year, and would refuse those of the year.
-var widerFlags = lazy.Compile(` --(faults|assume|budget) ('[^']*'|\S+)`)
+func (t table) program() string { return program.Quote(program.ParseCall(t.r.Command).Word(0)) }
 
 // repeat narrows the command to the lock, if that is a default one, and to a staged fault. k may be nil.
 func (w witness) repeat(k *catalogue.Fault) []document.Block {
-	command := w.r.Command
-	hasOwnLocks := strings.Contains(command, " --lock") || strings.Contains(command, " --nodes") || strings.Contains(command, " --redis")
-	if !hasOwnLocks {
-		command += " --locks " + program.Quote(w.lock.Series)
+	call := program.ParseCall(w.r.Command)
+	if !slices.ContainsFunc([]string{"lock", "locks", "nodes", "redis"}, func(flag string) bool { return call.Values(flag) != nil }) {
+		call = call.With("locks", w.lock.Series)
 	}
-	if k != nil && slices.Contains(w.r.Settings.Faults, k.Name) {
-		command = widerFlags.ReplaceAllString(command, "") + " --faults " + k.Name
+	if k != nil && slices.Contains(w.r.Settings.Faults, k.Name) { // a fault of the holder has no year, and would refuse the flags of the year
+		call = call.Without("faults", nil).Without("assume", nil).Without("budget", nil).With("faults", k.Name)
 	}
-	return one(document.Code{Label: "repeat", Text: command})
+	return one(document.Code{Label: "repeat", Text: call.String()})
 }

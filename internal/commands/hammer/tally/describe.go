@@ -9,9 +9,10 @@ import (
 
 	"lockchaos/checker/trial"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/duration"
-	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/program"
 )
 
 // Failure returns the problem of a row that decides the exit code, and that code. An unguarded row may lose updates.
@@ -37,14 +38,12 @@ func (row *Row) Failure() (*Problem, int) {
 	return nil, results.ExitExpected
 }
 
-var libraryVersion = lazy.Compile(`[a-z0-9-]+@v?[0-9][\w.+-]*`)
-
 // Describe returns the call in the shape of all results. It has a check for each row and each bug, and a rate for
 // each lock and kind of fault.
 func (r *Result) Describe() *results.Result {
 	d := &results.Result{Kind: results.KindHammer, World: r.World, Shard: r.Shard, Started: r.Started, Complete: true, Page: Page, Cells: r.settings()}
 	d.Settings = map[string][]string{}
-	d.Method, d.Libraries = r.Method, libraryVersion.FindAllString(r.Command, -1)
+	d.Method, d.Libraries = r.Method, lockspec.Releases(program.ParseCall(r.Command))
 	for _, row := range r.Rows {
 		check, code := r.checkOf(row)
 		d.Checks = append(d.Checks, check)
