@@ -21,6 +21,7 @@ import (
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/cluster/local"
 	"lockchaos/internal/engine/experiment"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -106,7 +107,7 @@ func (f *runFlags) addSettings(c experiment.Command, flags *pflag.FlagSet) {
 }
 
 // read checks and completes the flags that need no file.
-func (f *runFlags) read(cmd *cobra.Command, args []string) error {
+func (f *runFlags) read(cmd *cobra.Command, args []string) (err error) {
 	given := cmd.Flags().Changed
 	if err := f.checkSweepFlags(given); err != nil {
 		return err
@@ -114,7 +115,8 @@ func (f *runFlags) read(cmd *cobra.Command, args []string) error {
 	if f.failed && len(args) > 0 {
 		return errors.New("--failed accepts no scenarios: it repeats unexpected runs of the latest results")
 	}
-	return cmp.Or(f.Read(f.flags), f.readLock(), f.readShard(given))
+	f.Lock.Value, err = chooseLock(f.Lock.Value, f.Options.Value, f.Nodes.Value)
+	return cmp.Or(f.Read(f.flags), err, f.readShard(given))
 }
 
 func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
@@ -205,7 +207,7 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 func headingOfRuns(b runner.Batch) *results.Result {
 	r := &results.Result{Kind: results.KindRun, Subject: b.Suite, World: b.WorldName, Shard: b.Shard}
 	if len(b.Scenarios) > 0 {
-		r.Lock = results.Unversioned(b.Scenarios[0].ReplacementLock)
+		r.Lock = lockspec.Unversioned(b.Scenarios[0].ReplacementLock)
 	}
 	return r
 }
