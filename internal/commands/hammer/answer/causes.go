@@ -25,7 +25,7 @@ type outageCause struct {
 }
 
 // mainCauses leaves out what only distracts beside a cause in the client: workers that no server could help, and
-// those of which we know nothing. A trial of an earlier release has no causes.
+// those of which we know nothing.
 func mainCauses(all []diagnosis.Diagnosis) []diagnosis.Diagnosis {
 	for _, minor := range [][]diagnosis.Cause{{diagnosis.Unknown, diagnosis.NoServer}, {diagnosis.NoServer}, nil} {
 		if main := slices.DeleteFunc(slices.Clone(all), func(d diagnosis.Diagnosis) bool { return slices.Contains(minor, d.Cause) }); len(main) > 0 {
@@ -39,11 +39,8 @@ func mainCauses(all []diagnosis.Diagnosis) []diagnosis.Diagnosis {
 func (t table) downCauses(l *tally.Lock) (all []outageCause) {
 	for _, k := range t.r.Kinds() {
 		down := l.Cell(k).WithWork(trial.Down)
-		if l.Service(k).NeedsRemedy() || len(down) == 0 {
-			continue
-		}
 		causes := down.Sum().Causes
-		if causes == nil && l.Wait != tally.ForTimeout { // an earlier release saved it, and the cell or its footnote says enough
+		if l.Service(k).NeedsRemedy() || causes == nil {
 			continue
 		}
 		for _, d := range mainCauses(causes) {

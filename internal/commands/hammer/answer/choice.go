@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"lockchaos/checker/trial"
@@ -132,8 +131,8 @@ func mostByServers(y *year.Year) (most *year.Estimate) {
 
 // atMost repeats the bound of the table, if that has one.
 func atMost(e year.Estimate) string {
-	if bound, isBound := strings.CutPrefix(amount(e), "below "); isBound {
-		return "at most " + bound
+	if isVague(e) {
+		return "at most " + boundOf(e)
 	}
 	return "at most " + rough(e.High)
 }

@@ -83,9 +83,9 @@ func (t table) clientSettings() (all []document.Block) {
 
 // neededAdvice has only nil unless the choice depends on an advice for the lock, or the estimate has found a needless outage.
 func (t table) neededAdvice(l *tally.Lock) (all []*column.Advice, isMeasured bool) {
-	var a *column.Advice
 	y := cmp.Or(t.r.Year, &year.Year{})
-	if plain := y.Find(l.Name); plain.Name != "" {
+	plain := y.Find(l.Name)
+	if plain.Name != "" {
 		switch cured := withCure(y, plain); {
 		case !isCured(cured):
 		case !y.Helps(cured):
@@ -93,11 +93,8 @@ func (t table) neededAdvice(l *tally.Lock) (all []*column.Advice, isMeasured boo
 		case plain.IsReal || cured.Name == namedByChoice(y):
 			return []*column.Advice{cured.Cure, cured.SecondCure}, true
 		}
-		if l.Client != "" { // earlier releases guessed the client of an adapter
-			a = plain.Untried
-		}
 	}
-	return []*column.Advice{a}, false
+	return []*column.Advice{plain.Untried}, false
 }
 
 // namedByChoice returns the lock to take, or else the nearest one, or "".

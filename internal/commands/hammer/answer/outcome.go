@@ -102,8 +102,6 @@ func (t table) conditionsOf(l *tally.Lock, k *catalogue.Fault, tries tally.Cell)
 		all = append(all, fmt.Sprintf("Violated only if the holder has the lock on just %s of the %s servers.", inWords(l.Voters/2+1), inWords(l.Voters)))
 	case k.NeedsBareMajority():
 		all = append(all, "Seen only if a minority of the servers was unreachable just before.")
-	case l.SparesSentinel && l.HasOwnTimeouts && tries[0].Outcome == trial.Back && (k == catalogue.Crash || k == catalogue.ServerPause):
-		all = append(all, "A worker that was connected to the Sentinel on that machine is down for minutes.")
 	case l.Wait == tally.ForEachServer && (k.Silences && tries[0].Outcome == trial.Down || broke && k == catalogue.LateCommand):
 		all = append(all, stockRedsync)
 	}

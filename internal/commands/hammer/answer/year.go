@@ -50,22 +50,28 @@ func withDigits(x float64, digits int) string {
 	return text
 }
 
-// below rounds a bound up to 1, 2 or 5 of a unit.
-func below(x float64) string {
+// boundOf rounds the upper end of an estimate up to 1, 2 or 5 of a unit.
+func boundOf(e year.Estimate) string {
+	x := max(tiny, e.High)
 	unit := math.Pow(10, math.Floor(math.Log10(x)))
 	for _, step := range []float64{1, 2, 5} {
 		if x <= step*unit {
-			return "below " + rough(step*unit)
+			return rough(step * unit)
 		}
 	}
-	return "below " + rough(10*unit)
+	return rough(10 * unit)
 }
 
-// amount is for a sum of a year. One that is tiny or rests on few tries would change with the seed, so it gets a bound, too.
-func amount(e year.Estimate) string {
+// isVague reports whether a sum of a year would change with the seed, because it is tiny or rests on few tries.
+func isVague(e year.Estimate) bool {
 	const wide = 2.5
-	if e.Mean < tiny || e.High > wide*e.Mean {
-		return below(max(tiny, e.High))
+	return e.Mean < tiny || e.High > wide*e.Mean
+}
+
+// amount writes a sum of a year, or a bound for a vague one.
+func amount(e year.Estimate) string {
+	if isVague(e) {
+		return "below " + boundOf(e)
 	}
 	return rough(e.Mean)
 }
@@ -97,22 +103,20 @@ func minutesOf(y *year.Year, col year.Column) string {
 	if y.NeverRecovers(col) {
 		return neverRecovers
 	}
-	e, text := col.Without, amount(col.Without)
-	switch least := e.Mean - col.Below; {
-	case e.Low > 0 && rough(e.Low) != rough(e.Mean):
-		text = rough(e.Low) + " to " + rough(e.Mean)
-	case e.High <= 4*e.Mean/3 && !mayFit(y, col):
-	case least >= e.High/10 && least >= tiny:
-		text = rough(least) + " to " + rough(e.High)
-	case e.High > 0:
-		text = below(max(tiny, e.High))
+	e, lead, most := col.Without, "", rough(col.Without.Mean)
+	switch least, isNarrow := e.Mean-col.Below, e.High <= 4*e.Mean/3 && !mayFit(y, col); {
+	case e.Low > 0 && rough(e.Low) != most:
+		lead = rough(e.Low) + " to "
+	case !isNarrow && least >= e.High/10 && least >= tiny:
+		lead, most = rough(least)+" to ", rough(e.High)
+	case !isNarrow && e.High > 0, isVague(e):
+		lead, most = "below ", boundOf(e)
 	}
-	last := strings.LastIndex(text, " ") + 1
-	most, budget := text[last:], numberIn(budgetOf(y))
+	budget := numberIn(budgetOf(y))
 	for digits := 2; digits <= mostDigits && (numberIn(most) <= budget) != y.Fits(col); digits++ {
 		most = withDigits(col.MostMinutes(), digits)
 	}
-	return text[:last] + most
+	return lead + most
 }
 
 // mayFit reports whether only the error of an estimate reaches beyond the budget.

@@ -3,9 +3,9 @@ package answer
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/engine/column"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
@@ -21,7 +21,11 @@ func yearLoad(y *year.Year) string {
 			continue
 		}
 		isSimulated = isSimulated || !col.IsReal
-		if client := strings.TrimPrefix(col.Client, "Go's "); client != "" && !slices.Contains(clients, client) {
+		client := col.Client
+		if client == column.Redsync {
+			client = "redsync"
+		}
+		if client != "" && !slices.Contains(clients, client) {
 			clients = append(clients, client)
 		}
 	}
@@ -51,7 +55,7 @@ func jobAndLease(y *year.Year) string {
 	switch {
 	case y.Work != nil:
 		work = y.Work.Text
-	case y.MostWork == 0: // early releases did not save it
+	case y.MostWork == 0: // the jobs have no known length
 		return ""
 	}
 	return fmt.Sprintf("The job length is %s, and the lease %s.", work, duration.Exact(y.TTL))

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 
 	"lockchaos/internal/engine/column"
 )
@@ -28,7 +27,6 @@ func (r *Result) renewAdvice() {
 		}
 	}
 	for _, row := range r.Rows {
-		row.Wait, row.AgainstSilence = cmp.Or(row.Wait, row.releasedWait()), ""
 		lock := row.SeenClient + " " + row.Lock
 		renew(row.Fix, lock, row.trouble())
 		maps.DeleteFunc(row.Remedies, func(_ string, m *Remedy) bool { return m != nil && m.Guessed })
@@ -56,17 +54,6 @@ func (r *Result) renewAdvice() {
 		renew(col.SecondCure, col.Name, against)
 		renew(col.Untried, col.Name, against)
 	}
-}
-
-// releasedWait is for a result that has only the sentence. The earliest ones do not name the client.
-func (row *Row) releasedWait() Wait {
-	switch {
-	case row.AgainstSilence == "":
-		return ""
-	case row.Client == column.Redsync, row.Client == "" && strings.HasPrefix(row.Series, "redlock"):
-		return ForEachServer
-	}
-	return ForTimeout
 }
 
 func (s *Setup) trouble() string {

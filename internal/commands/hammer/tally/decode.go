@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/diagnosis"
 	"lockchaos/checker/trial"
 	"lockchaos/faults"
 	"lockchaos/internal/commands/hammer/evidence"
@@ -68,6 +69,9 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 	}
 	if r.Method <= withoutFields {
 		r.addFields()
+	}
+	for _, row := range r.Rows {
+		r.upgradeSetup(row)
 	}
 	r.renewAdvice()
 	return nil
@@ -144,6 +148,45 @@ func withUnread(tree, unread any) any {
 		}
 	}
 	return tree
+}
+
+// releasedSetup has the fields of a Setup that only 0.11.0 and earlier have written.
+type releasedSetup struct {
+	// SparesSentinel is set if a server died and hung without the Sentinel on its machine.
+	SparesSentinel bool `json:"spares_sentinel,omitempty"`
+	// AgainstSilence is the sentence that Wait has replaced.
+	AgainstSilence string `json:"against_silence,omitempty"`
+}
+
+// upgradeSetup turns releasedSetup into today's fields, and removes the advice for a client that was only guessed.
+func (r *Result) upgradeSetup(row *Row) {
+	row.Wait, row.AgainstSilence = cmp.Or(row.Wait, row.releasedWait()), ""
+	caveat := "With " + row.Lock + ", the Sentinel of a dead or hung server kept running. If it fails too, a worker that was connected to it is down for minutes."
+	for i, t := range row.Trials {
+		if t.Work == trial.Down && t.Causes == nil && row.Wait == ForTimeout && r.Method <= withoutFields { // no footnote explains this outage
+			row.Trials[i].Causes = []diagnosis.Diagnosis{{Cause: diagnosis.Unknown}}
+		}
+		isTooShort := t.Outcome == trial.Back && (t.Kind == catalogue.Crash.Name || t.Kind == catalogue.ServerPause.Name)
+		if isTooShort && row.SparesSentinel && row.HasOwnTimeouts && !slices.Contains(r.Caveats, caveat) {
+			r.Caveats = append(r.Caveats, caveat)
+		}
+	}
+	for i := 0; r.Year != nil && i < len(r.Year.Columns); i++ {
+		if col := &r.Year.Columns[i]; col.Name == row.Lock && row.Client == "" {
+			col.Untried = nil
+		}
+	}
+}
+
+// releasedWait is for a result that has only the sentence. The earliest ones do not name the client.
+func (row *Row) releasedWait() Wait {
+	switch {
+	case row.AgainstSilence == "":
+		return ""
+	case row.Client == column.Redsync, row.Client == "" && strings.HasPrefix(row.Series, "redlock"):
+		return ForEachServer
+	}
+	return ForTimeout
 }
 
 // standstills has the fields of 622013f7 and earlier that an upgrade needs.

@@ -166,8 +166,6 @@ type Setup struct {
 	Group *column.Group `json:"group,omitempty"`
 	// HasOwnTimeouts is set if the user has chosen the lease or the down-after.
 	HasOwnTimeouts bool `json:"own_timeouts,omitempty"`
-	// SparesSentinel is set if a server died and hung without the Sentinel on its machine, as up to 0.11.0.
-	SparesSentinel bool `json:"spares_sentinel,omitempty"`
 	// NoEviction is set if a server with a full memory refuses writes.
 	NoEviction bool `json:"no_eviction,omitempty"`
 	// Client is the library that talks to Redis, if we know it.
@@ -181,11 +179,9 @@ type Setup struct {
 	Unseen *Problem `json:"unseen,omitempty"`
 	// Explore is the command that searches a user's own lock for bugs, if explore has its servers.
 	Explore string `json:"explore,omitempty"`
-	// Wait says why the client waits for a server that gives no answer, and only earlier releases have that as the sentence
-	// AgainstSilence. Fix is the advice against it, if the user has chosen the client.
-	Wait           Wait           `json:"waits,omitempty"`
-	AgainstSilence string         `json:"against_silence,omitempty"`
-	Fix            *column.Advice `json:"fix,omitempty"`
+	// Wait says why the client waits for a server that gives no answer. Fix is the advice against it, if the user has chosen the client.
+	Wait Wait           `json:"waits,omitempty"`
+	Fix  *column.Advice `json:"fix,omitempty"`
 	// OurClient is set if a failover behind one address meets the go-redis of a built-in lock. Lags is set if its replica lags.
 	OurClient bool `json:"our_client,omitempty"`
 	Lags      bool `json:"lags,omitempty"`
@@ -193,6 +189,7 @@ type Setup struct {
 	// --locks for a gap of 30 s.
 	AddressGap  time.Duration `json:"address_gap,omitempty"`
 	WithLongGap string        `json:"with_long_gap,omitempty"`
+	releasedSetup
 }
 
 // Counts are the facts of one run, or the sum of several.

@@ -69,7 +69,7 @@ type Column struct {
 	// a SecondCure, for another kind of failover.
 	Cure       *column.Advice `json:"cure,omitempty"`
 	SecondCure *column.Advice `json:"second_cure,omitempty"`
-	// Untried is a cure for this lock that we cannot run. If Client is "", we have guessed the client.
+	// Untried is a cure for this lock that we cannot run.
 	Untried *column.Advice `json:"untried_cure,omitempty"`
 	// IsReal is set if the costs come from real servers. Saw then says what a worker got from its client if it stayed
 	// away until the repair. Promotion is the assumed time after which a standby takes over.
