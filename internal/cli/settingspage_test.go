@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/protocol/redisconf"
 	"lockchaos/internal/testkit/golden"
 	"lockchaos/internal/testkit/repo"
@@ -94,7 +95,7 @@ If several processes share a GC log, also give the pause rate of one process, as
 const settingsTTL = 10 * time.Second
 
 func parseLock(text string) (*column.Column, error) {
-	all, err := column.Parse([]string{text}, column.Settings{TTL: settingsTTL})
+	all, err := column.Parse([]string{text}, experiment.Servers{TTL: experiment.Given(settingsTTL)})
 	if err != nil {
 		return nil, err
 	}

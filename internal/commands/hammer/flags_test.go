@@ -18,7 +18,7 @@ import (
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history"
 	"lockchaos/internal/testkit/testtier"
@@ -363,7 +363,7 @@ func TestExploreIsOfferedOnlyIfItHasTheServers(t *testing.T) {
 	for nodes, want := range map[string]string{
 		"1": plain, "managed": plain, "3": plain + " --nodes 3", "postgres": plain + " --nodes postgres", "sentinel": "", "cluster": "", "zookeeper": "",
 	} {
-		all, err := parseLocks([]string{"./my-lock:nodes=" + nodes}, column.Settings{TTL: 2 * time.Second, DownAfter: time.Second})
+		all, err := parseLocks([]string{"./my-lock:nodes=" + nodes}, experiment.Servers{TTL: experiment.Given(2 * time.Second), DownAfter: experiment.Given(time.Second)})
 		if err != nil {
 			t.Fatal(err)
 		}

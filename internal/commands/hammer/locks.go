@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/program"
@@ -75,7 +76,7 @@ func (p *Plan) withText(l *lock, text string) (*lock, error) {
 	return changed[0], nil
 }
 
-func parseLocks(texts []string, servers column.Settings) (all []*lock, err error) {
+func parseLocks(texts []string, servers experiment.Servers) (all []*lock, err error) {
 	columns, err := column.Parse(texts, servers)
 	for _, c := range columns {
 		all = append(all, &lock{Column: c})

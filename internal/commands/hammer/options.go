@@ -135,14 +135,16 @@ func namedIn(values []string) (named []*catalogue.Fault) {
 	return named
 }
 
-func (o request) servers(s tally.Settings) column.Settings {
-	return column.Settings{TTL: s.TTL, IsOurTTL: !o.TTL.Given, Persistence: o.Persistence.Value, DownAfter: o.DownAfter.Or(0), Cores: s.Cores}
+// servers returns those of the experiment, with the lease of the table.
+func (o request) servers(s tally.Settings) experiment.Servers {
+	o.TTL.Value, o.Cores = s.TTL, s.Cores
+	return o.Servers
 }
 
 // locks reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.
 func (o request) locks(s *tally.Settings) ([]*lock, error) {
 	servers := o.servers(*s)
-	if err := servers.Check(); err != nil {
+	if err := column.Check(servers); err != nil {
 		return nil, err
 	}
 	all, err := parseLocks(o.Locks.Value, servers)
@@ -156,7 +158,7 @@ func (o request) locks(s *tally.Settings) ([]*lock, error) {
 		}
 		s.TTL = max(s.TTL, least)
 	}
-	servers.TTL = s.TTL
+	servers.TTL.Value = s.TTL
 	return parseLocks(o.Locks.Value, servers)
 }
 

@@ -13,7 +13,6 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
@@ -37,7 +36,7 @@ type Plan struct {
 	controls []*catalogue.Fault // the parts of combinations, which are injected alone if a combination does no harm
 	times    plan.Times
 	locks    []*lock
-	servers  column.Settings
+	servers  experiment.Servers
 	samples  []sample
 	year     *yearPlan // nil if the test has none
 

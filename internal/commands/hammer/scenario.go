@@ -136,7 +136,7 @@ const shortestTry = 150 * time.Millisecond
 
 func (p *Plan) needsSlowerTries(l scenario.Lock) bool {
 	usesDefault := l.Topology().Redsync && l.System != locks.External && l.TimeoutFactor == nil
-	return p.servers.IsOurTTL && usesDefault && l.TTL.D()/20 < shortestTry
+	return !p.servers.TTL.Given && usesDefault && l.TTL.D()/20 < shortestTry
 }
 
 func (p *Plan) checksTokens(guard string) bool { return p.formOf(guard).Relies == workload.Tokens }

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -27,7 +28,7 @@ import (
 // yearPlan is a year before its costs are measured.
 type yearPlan struct {
 	year.Year
-	servers column.Settings
+	servers experiment.Servers
 	bubble  func(func())
 	// guessed is about how long all simulated columns take, and simulated the part of that for the finished ones.
 	guessed, simulated time.Duration
@@ -70,9 +71,10 @@ func (p *Plan) planYear(o request) (*yearPlan, error) {
 		return nil, nil
 	}
 	y := &yearPlan{bubble: o.Bubble, builtIn: map[likeness]*year.Column{}, isInSuite: o.InSuite, mayUseServers: isAsked || !o.InSuite && o.World.Value != scenario.Remote}
-	y.servers = column.Settings{TTL: o.leaseOfYear(), Persistence: o.Persistence.Value, DownAfter: o.DownAfter.Or(column.StockDownAfter), Cores: s.Cores}
+	y.servers = o.servers(s) // its times are those of production, so they count as given
+	y.servers.TTL, y.servers.DownAfter = experiment.Given(o.leaseOfYear()), experiment.Given(o.DownAfter.Or(column.StockDownAfter))
 	y.Year = year.Year{
-		TTL: y.servers.TTL, Workers: o.Workers.Value, Keys: max(1, o.Keys.Value), Cores: cmp.Or(s.Cores, locks.DefaultCores),
+		TTL: y.servers.TTL.Value, Workers: o.Workers.Value, Keys: max(1, o.Keys.Value), Cores: cmp.Or(s.Cores, locks.DefaultCores),
 		LeastWork: p.work.least, MostWork: p.work.most, Work: p.work.distribution,
 		Managed: managed, Budget: budget, Assumed: assumed, IsUnguarded: slices.Equal(p.guards, []string{workload.None}),
 	}
@@ -234,8 +236,8 @@ func (p *Plan) labOf(text string) (*year.Lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	servers.TTL = year.RealLease(servers.TTL, columns[0], p.year.Managed)
-	if s := columns[0].Scenario(); s.RunsOn(scenario.Simulation) || servers.TTL == p.year.TTL {
+	servers.TTL.Value = year.RealLease(servers.TTL.Value, columns[0], p.year.Managed)
+	if s := columns[0].Scenario(); s.RunsOn(scenario.Simulation) || servers.TTL.Value == p.year.TTL {
 		return p.labFor(columns[0])
 	}
 	if columns, err = column.Parse([]string{text}, servers); err != nil {
@@ -261,7 +263,7 @@ func (p *Plan) labFor(l *column.Column) (lab *year.Lab, err error) {
 	s.Deadline = locks.Duration(maxFor)
 	s.Expect = map[string]scenario.Expect{workload.None: {Outcome: scenario.AnyOutcome}}
 	lab = &year.Lab{Lock: l, Managed: y.Managed, Rest: y.Rest, Keys: y.Keys, Seed: set.Seed, Run: y.simulate}
-	isStock := l.Stock && (l.Theirs == nil || given[len(given)-1].Name == lockspec.Stock) && y.servers.Persistence == "" && given.Value(lockspec.Persistence) == ""
+	isStock := l.Stock && (l.Theirs == nil || given[len(given)-1].Name == lockspec.Stock) && y.servers.Persistence.Value == "" && given.Value(lockspec.Persistence) == ""
 	lab.HasSnapshots = isStock || l.Setup.Persistence == cluster.PersistSnapshots
 	lab.Scenario, err = column.AsSaved(&s)
 	if err != nil {

@@ -172,7 +172,7 @@ func TestAShortLeaseOnRealServersGivesTheCostOfALongOne(t *testing.T) {
 		o.TTL, o.Work.Value, o.Workers.Value, o.Keys = given(5*time.Minute), "90s", 24, given(800)
 		want := yearAlone(t, o).Columns[0]
 		c := planned(t, o)
-		c.year.servers.TTL = time.Minute
+		c.year.servers.TTL.Value = time.Minute
 		columns, err := column.Parse(o.Locks.Value, c.year.servers)
 		if err != nil {
 			t.Fatal(err)

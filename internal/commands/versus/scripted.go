@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus/result"
@@ -37,8 +36,8 @@ func planHammer(t *result.Table, locks, kinds []string) (*hammer.Plan, error) {
 	}
 	e.Locks.Value, e.Faults.Value, e.Guards.Value = locks, kinds, []string{workload.None}
 	e.World.Value, e.Workers.Value, e.Work.Value = t.World, s.Hosts, s.Work.String()
-	e.TTL, e.Persistence.Value = experiment.Setting[time.Duration]{Value: s.TTL, Given: s.IsTTLGiven}, s.Persistence
-	e.DownAfter = experiment.Setting[time.Duration]{Value: s.GivenDownAfter, Given: s.GivenDownAfter != 0}
+	e.Servers = s.OfColumns()
+	e.DownAfter.Value = s.GivenDownAfter // hammer has a default of its own
 	repeat := fmt.Sprintf("%s --work %s --workers %d --guard %s --faults %s", t.Call("hammer", locks...), s.Work, s.Hosts, workload.None, strings.Join(kinds, ","))
 	return hammer.New(e, hammer.Caller{Repeat: repeat})
 }

@@ -8,11 +8,12 @@ import (
 
 	"lockchaos/faults"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 )
 
 func setupOf(t *testing.T, lock string) Setup {
 	t.Helper()
-	all, err := column.Parse([]string{lock}, column.Settings{TTL: 2 * time.Second})
+	all, err := column.Parse([]string{lock}, experiment.Servers{TTL: experiment.Given(2 * time.Second)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario"
@@ -60,7 +61,7 @@ type Column struct {
 	Hardened bool `json:"-"`
 	Changed  bool `json:"-"`
 
-	settings Settings
+	settings experiment.Servers
 }
 
 // The variants that are no list of settings.
@@ -70,7 +71,7 @@ const (
 )
 
 // Parse reads the texts of --locks. Its errors are the user's. It expects settings that have passed Check.
-func Parse(texts []string, s Settings) ([]*Column, error) {
+func Parse(texts []string, s experiment.Servers) ([]*Column, error) {
 	if len(texts) == 0 {
 		return nil, errors.New("--locks: no lock given")
 	}
@@ -101,7 +102,7 @@ func Parse(texts []string, s Settings) ([]*Column, error) {
 // maxName leaves room for the longest row in the name of a scenario.
 const maxName = 60
 
-func parse(text string, s Settings) (*Column, error) {
+func parse(text string, s experiment.Servers) (*Column, error) {
 	spec, err := lockspec.Parse(text)
 	if err != nil {
 		return nil, err
@@ -111,11 +112,11 @@ func parse(text string, s Settings) (*Column, error) {
 	if err != nil {
 		return nil, err
 	}
-	lock.TTL = locks.Duration(s.TTL)
+	lock.TTL = locks.Duration(s.TTL.Value)
 	lock.Standby = lock.Topology().Service == cluster.KindPostgres && chosen.Value("standby") != "false"
 	sys := lock.Topology()
-	if sys.Service != "" && s.TTL%time.Second != 0 {
-		return nil, fmt.Errorf("%s needs a --ttl in whole seconds, not %s", lock.Name(), s.TTL)
+	if sys.Service != "" && s.TTL.Value%time.Second != 0 {
+		return nil, fmt.Errorf("%s needs a --ttl in whole seconds, not %s", lock.Name(), s.TTL.Value)
 	}
 	c := &Column{
 		Head: lock.Name(), Command: lock.Command, Text: text, Spec: spec, Lock: lock, System: sys, settings: s, Changed: len(chosen) > 0,
@@ -135,7 +136,7 @@ func parse(text string, s Settings) (*Column, error) {
 	} else if c.Variant == "" && c.CanHarden() {
 		c.Variant = Plain
 	}
-	if !s.IsOurTTL {
+	if s.TTL.Given {
 		c.KeepOwnTimeouts()
 	}
 	c.addOptions()

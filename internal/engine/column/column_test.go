@@ -5,9 +5,11 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"lockchaos/internal/engine/experiment"
 )
 
-var usual = Settings{TTL: 3 * time.Second}
+var usual = experiment.Servers{TTL: experiment.Given(3 * time.Second)}
 
 func TestColumns(t *testing.T) {
 	for text, want := range map[string]string{
@@ -128,7 +130,7 @@ func TestOnlyOurLeaseShortensTheTimeoutsOfALibrary(t *testing.T) {
 		{"redis-py@8.2.1:nodes=managed", true, "map[own_pool:true own_timeouts:true own_tries:true]"},
 		{"python3 my.py", false, "map[]"},
 	} {
-		column, err := parse(c.text, Settings{TTL: time.Second, IsOurTTL: c.isOurTTL})
+		column, err := parse(c.text, experiment.Servers{TTL: experiment.Setting[time.Duration]{Value: time.Second, Given: !c.isOurTTL}})
 		if err != nil {
 			t.Fatal(err)
 		}

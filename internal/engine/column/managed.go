@@ -21,7 +21,7 @@ type Address struct {
 
 // managedSetup gives the servers the defaults of managed services. A gap as long as the lease would hide a lost lock.
 func (c *Column) managedSetup() {
-	c.Setup.Address = &Address{Gap: (c.settings.TTL / 4).Round(time.Millisecond), Lags: true}
+	c.Setup.Address = &Address{Gap: (c.settings.TTL.Value / 4).Round(time.Millisecond), Lags: true}
 	c.Setup.DownAfter = 0
 	if c.Theirs == nil {
 		c.Setup.Eviction, c.Setup.NoEviction = cluster.EvictVolatile, false

@@ -206,7 +206,7 @@ func stallFaults(c client, layout scenario.Layout, lengths []time.Duration) (all
 }
 
 func playStalls(ctx context.Context, batch runner.Batch, c client, lock string, only []string) error {
-	columns, err := column.Parse([]string{lock}, column.Settings{TTL: stallLease, DownAfter: 2 * column.WholeOutage})
+	columns, err := column.Parse([]string{lock}, experiment.Servers{TTL: experiment.Given(stallLease), DownAfter: experiment.Given(2 * column.WholeOutage)})
 	if err != nil {
 		return err
 	}

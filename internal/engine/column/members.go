@@ -19,8 +19,8 @@ func (c *Column) IsPostgres() bool { return c.System.Service == cluster.KindPost
 const electionTimeout = time.Second
 
 // requestTimeout leaves time for another try within a lease. etcdctl waits 5 s.
-func (s Settings) requestTimeout() string {
-	return min(5*time.Second, s.TTL/3).Round(time.Millisecond).String()
+func (c *Column) requestTimeout() string {
+	return min(5*time.Second, c.settings.TTL.Value/3).Round(time.Millisecond).String()
 }
 
 // advised returns the options that the documentation of the lock asks for.
@@ -28,9 +28,9 @@ func (c *Column) advised() map[string]any {
 	switch {
 	case c.External(): // an adapter sets up its own client
 	case c.System.Elects: // gRPC sends keepalives at most each 10 s
-		return map[string]any{"request_timeout": c.settings.requestTimeout(), "keepalive": "20s"}
+		return map[string]any{"request_timeout": c.requestTimeout(), "keepalive": "20s"}
 	case c.IsPostgres() && c.Hardened:
-		return map[string]any{"request_timeout": c.settings.requestTimeout(), "keepalive": max(locks.Duration(c.settings.TTL), locks.MinKeepAlive).String()}
+		return map[string]any{"request_timeout": c.requestTimeout(), "keepalive": max(locks.Duration(c.settings.TTL.Value), locks.MinKeepAlive).String()}
 	}
 	return nil
 }

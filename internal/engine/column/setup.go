@@ -130,13 +130,13 @@ func (c *Column) defaultSetup() {
 	}
 	switch {
 	case c.Stock, c.System.OneAddress:
-		c.Setup.Persistence = cmp.Or(c.settings.Persistence, cluster.PersistNone)
+		c.Setup.Persistence = cmp.Or(c.settings.Persistence.Value, cluster.PersistNone)
 		c.Setup.NoEviction = true
 	case c.System.Service == "":
-		c.Setup.Persistence = cmp.Or(c.settings.Persistence, cluster.PersistEverySec)
+		c.Setup.Persistence = cmp.Or(c.settings.Persistence.Value, cluster.PersistEverySec)
 	}
 	if c.System.Replicas > 0 {
-		c.Setup.DownAfter = cmp.Or(c.settings.OurDownAfter, c.settings.DownAfter, cluster.DefaultDownAfter)
+		c.Setup.DownAfter = cmp.Or(c.settings.DownAfter.Value, cluster.DefaultDownAfter)
 	}
 	if c.System.Elects {
 		c.Setup.DownAfter = electionTimeout
@@ -238,9 +238,9 @@ const AutoDelay = "auto"
 // SafeDelay returns how long a server must stay down if it may have lost a lock.
 func (c *Column) SafeDelay() time.Duration {
 	if c.failsOverByItself() { // a master that returns before it is replaced empties its replicas
-		return max(c.settings.TTL, c.Setup.DownAfter+FailoverTime)
+		return max(c.settings.TTL.Value, c.Setup.DownAfter+FailoverTime)
 	}
-	return c.settings.TTL
+	return c.settings.TTL.Value
 }
 
 // harden adds the documented safeguards that the column has not set itself. A library sends
@@ -275,7 +275,7 @@ func (c *Column) harden(chosen lockspec.Settings, options map[string]any) {
 		}
 		if !c.External() { // an acquire that waits out the longer failover would take a lock whose lease is over
 			own := maps.Clone(options)
-			maps.Copy(options, map[string]any{"wait": 1, "wait_on_extend": true, "acquire_timeout": (c.settings.TTL / 3).Round(time.Millisecond).String(), "context_timeout": true})
+			maps.Copy(options, map[string]any{"wait": 1, "wait_on_extend": true, "acquire_timeout": (c.settings.TTL.Value / 3).Round(time.Millisecond).String(), "context_timeout": true})
 			maps.Copy(options, own)
 			if own["wait"] == 0.0 {
 				delete(options, "wait_on_extend")

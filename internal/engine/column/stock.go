@@ -38,7 +38,7 @@ func (c *Column) ownTimes() (all []string) {
 		}
 	}
 	if usesRedsync(c.System) {
-		add("a TTL of", c.settings.TTL, RedsyncTTL)
+		add("a TTL of", c.settings.TTL.Value, RedsyncTTL)
 	}
 	if c.System.Sentinels > 0 {
 		add("down-after", c.Setup.DownAfter, StockDownAfter)

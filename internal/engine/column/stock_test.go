@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"lockchaos/internal/engine/experiment"
 )
 
 func TestOnlyPlainBuiltInLocksAreStock(t *testing.T) {
@@ -37,12 +39,12 @@ func TestOnlyPlainBuiltInLocksAreStock(t *testing.T) {
 }
 
 func TestStockColumnNamesEachDifference(t *testing.T) {
-	given := Settings{TTL: 8 * time.Second, Persistence: "everysec", DownAfter: 5 * time.Second}
+	given := experiment.Servers{TTL: experiment.Given(8 * time.Second), Persistence: experiment.Given("everysec"), DownAfter: experiment.Given(5 * time.Second)}
 	const replicas = "repl-ping-replica-period 1 (default 10), repl-diskless-sync-delay 0 (default 5)"
 	const sentinels = "failover-timeout 2s (default 3m), TILT 0.5s (default 30s), parallel-syncs 2 (default 1), Sentinels poll faster, " + replicas
 	for _, c := range []struct {
 		text string
-		s    Settings
+		s    experiment.Servers
 		want string
 	}{
 		{"single", usual, "single is stock, except: no snapshots."},

@@ -77,7 +77,7 @@ func (c *Column) theirSetup() Setup {
 	s := Setup{Persistence: persistenceOf(conf), Eviction: evictionOf(c.Theirs.memory())}
 	s.NoEviction = s.Eviction == "" || s.Eviction == cluster.EvictNone
 	if c.isFromFlag(redisconf.AppendOnly) {
-		s.Persistence = c.settings.Persistence
+		s.Persistence = c.settings.Persistence.Value
 	}
 	if c.System.Replicas == 0 {
 		return s
@@ -85,7 +85,7 @@ func (c *Column) theirSetup() Setup {
 	timeout := time.Duration(conf.Number(c.timeoutName())) * time.Millisecond
 	s.DownAfter = min(max(timeout, cluster.DefaultDownAfter), longestDownAfter)
 	if c.isFromFlag(c.timeoutName()) {
-		s.DownAfter = c.settings.DownAfter
+		s.DownAfter = c.settings.DownAfter.Value
 	}
 	if c.System.Sentinels > 0 {
 		s.StockTimers = true
@@ -103,9 +103,9 @@ func (c *Column) theirSetup() Setup {
 func (c *Column) isFromFlag(name string) bool {
 	has := func(name string) bool { return c.Theirs.wanted[name] != "" }
 	if lockspec.OwnName(name) == lockspec.Persistence {
-		return c.settings.Persistence != "" && !has(redisconf.AppendOnly) && !has(redisconf.AppendFsync)
+		return c.settings.Persistence.Value != "" && !has(redisconf.AppendOnly) && !has(redisconf.AppendFsync)
 	}
-	return name == c.timeoutName() && c.settings.DownAfter != 0 && !has(name)
+	return name == c.timeoutName() && c.settings.DownAfter.Given && !has(name)
 }
 
 func persistenceOf(conf redisconf.Config) string {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"lockchaos/internal/engine/experiment"
 )
 
 func writeConfs(t *testing.T) {
@@ -102,7 +104,7 @@ func TestFurtherSettingsChangeNothingElse(t *testing.T) {
 
 func TestFlagsFillWhatTheLockLeavesOpen(t *testing.T) {
 	writeConfs(t)
-	given := Settings{TTL: usual.TTL, Persistence: "always", DownAfter: 5 * time.Second, OurDownAfter: 2 * time.Second}
+	given := experiment.Servers{TTL: experiment.Given(usual.TTL.Value), Persistence: experiment.Given("always"), DownAfter: experiment.Given(5 * time.Second)}
 	for text, want := range map[string]string{
 		"single:stock":   "always 0s false",
 		"redlock:stock":  "always 0s false",

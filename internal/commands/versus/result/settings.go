@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/internal/cluster"
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
@@ -61,12 +60,10 @@ func (s Settings) Check() error {
 		return input.BadValue("hosts", "%d: expected 2 to %d", s.Hosts, scenario.MaxHosts)
 	case !slices.Contains(workloads.Names(), s.Workload):
 		return input.BadValue("workload", "%q%s", s.Workload, nearest.Instead(s.Workload, workloads.Names()))
-	case s.DownAfter == 0: // a column would take it as not given
-		return input.BadValue("down-after", "0s: expected %s to %s", cluster.DefaultDownAfter, column.MaxTime)
 	case s.Seeds < 0 || s.Seeds > maxSeeds:
 		return input.BadValue("seeds", "%d: expected 0 to %d", s.Seeds, maxSeeds)
 	}
-	return column.Settings{Persistence: s.Persistence, DownAfter: s.DownAfter}.Check()
+	return column.Check(experiment.Servers{Persistence: experiment.Given(s.Persistence), DownAfter: experiment.Given(s.DownAfter)})
 }
 
 // Call returns a command with some columns, and with the times of the table.
@@ -86,8 +83,12 @@ func (t *Table) Call(command string, columns ...string) string {
 }
 
 // OfColumns returns the part that the columns take.
-func (s Settings) OfColumns() column.Settings {
-	return column.Settings{TTL: s.TTL, IsOurTTL: !s.IsTTLGiven, Persistence: s.Persistence, DownAfter: s.GivenDownAfter, OurDownAfter: s.DownAfter}
+func (s Settings) OfColumns() experiment.Servers {
+	return experiment.Servers{
+		TTL:         experiment.Setting[time.Duration]{Value: s.TTL, Given: s.IsTTLGiven},
+		DownAfter:   experiment.Setting[time.Duration]{Value: s.DownAfter, Given: s.GivenDownAfter != 0},
+		Persistence: experiment.Setting[string]{Value: s.Persistence, Given: s.Persistence != ""},
+	}
 }
 
 // Hold is how long a holder without renewals keeps the lock: almost all of its lease.
