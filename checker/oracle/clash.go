@@ -9,7 +9,6 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"lockchaos/checker/facts"
-	"lockchaos/checker/oracle/internal/frame"
 	"lockchaos/internal/text/duration"
 )
 
@@ -117,7 +116,7 @@ func DrawClashes(all []Shown, caption string, w io.Writer) error {
 	}
 	_, info := porcupine.CheckOperationsVerbose(m, ops, Limits{}.withDefaults().PorcupineLimit)
 	info.AddAnnotations(titles)
-	return frame.Frame{Heading: "Porcupine: two workers had the lock at once", Caption: caption, Rows: rows}.Write(w, m, info)
+	return frame{Heading: "Porcupine: two workers had the lock at once", Caption: caption, Rows: rows}.Write(w, m, info)
 }
 
 func inMilliseconds(t time.Duration) string { return duration.Exact(t.Round(time.Millisecond)) }

@@ -6,7 +6,6 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle/internal/counter"
-	"lockchaos/checker/oracle/internal/frame"
 )
 
 // byWorkers reports whether Porcupine judges a property by the values that the workers saw. The sweep always
@@ -43,7 +42,7 @@ func (c *consultation) drawCounter(w io.Writer) (bool, error) {
 		for part := range c.counter(l).Chunks(c.o.ChunkOps) {
 			if c.check(chunkOf(part)) == AnswerIllegal {
 				m, info, workers := part.Picture(c.r.History)
-				return true, frame.Frame{Heading: "Porcupine: no order of these increments keeps the counter right", Rows: workers}.Write(w, m, info)
+				return true, frame{Heading: "Porcupine: no order of these increments keeps the counter right", Rows: workers}.Write(w, m, info)
 			}
 		}
 	}

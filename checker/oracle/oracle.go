@@ -12,7 +12,6 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle/internal/counter"
-	"lockchaos/checker/oracle/internal/frame"
 	"lockchaos/internal/history"
 )
 
@@ -261,7 +260,7 @@ func (r Report) Violation() string {
 func (c *consultation) draw(property string, ch chunk, w io.Writer) error {
 	m, rows := describe(ch.model, c.r), rowPerHost(ch.ops, c.r)
 	_, info := porcupine.CheckOperationsVerbose(m, ch.ops, max(time.Until(c.deadline), time.Second))
-	return frame.Frame{Heading: "Porcupine: " + Report{Property: property}.Violation(), Rows: rows}.Write(w, m, info)
+	return frame{Heading: "Porcupine: " + Report{Property: property}.Violation(), Rows: rows}.Write(w, m, info)
 }
 
 // rowPerHost makes Porcupine draw the operations of each host in their own row. It returns the host of each row.

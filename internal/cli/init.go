@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"lockchaos/internal/cli/cijobs"
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/engine/kits"
 	"lockchaos/internal/engine/libraries"
@@ -110,8 +109,8 @@ func findKit(text string, names []string) (kits.Kit, error) {
 		kit := kits.Kit{Name: text}
 		return kit.With("", map[string][]byte{text + ".sh": script}), nil
 	}
-	if cijobs.Places[text] != nil {
-		files, err := cijobs.Of(text)
+	if ciPlaces[text] != nil {
+		files, err := ciJobs(text)
 		return kits.Kit{Name: text}.With("", files), err
 	}
 	spec, _ := lockspec.Parse(text) // a wrong text has no name
@@ -136,7 +135,7 @@ func afterInit(k kits.Kit, election bool) string {
 	if call := remedy.Call(k.Name); call != "" {
 		return fmt.Sprintf("%s.sh changes live servers. Read its first comment, and try it on staging first.\nnext: %s\n", k.Name, call)
 	}
-	if cijobs.Places[k.Name] != nil {
+	if ciPlaces[k.Name] != nil {
 		return "The jobs run locks/suite.yaml. locks/setup.sh installs your packages, and downloads chaos from the address in the CI variable CHAOS_URL.\n" +
 			map[string]string{"gitlab": "Add \"include: locks/gitlab-ci.yml\" to .gitlab-ci.yml, or the file to its list of includes. For the nightly job, follow the first comment of locks/gitlab-nightly.yml.\n"}[k.Name] +
 			fmt.Sprintf("next: python3 locks/night.py %s run locks/suite.yaml\n", program.Name())

@@ -10,8 +10,6 @@ import (
 	"github.com/go-redsync/redsync/v4"
 	"github.com/go-redsync/redsync/v4/redis"
 	"github.com/go-redsync/redsync/v4/redis/goredis/v9"
-
-	"lockchaos/internal/client/locks/recipe"
 )
 
 var redsyncOptions = []string{"tries", "retry_delay", "drift_factor", "timeout_factor", "fail_fast", "set_nx_on_extend", "clean_up"}
@@ -101,7 +99,7 @@ func (l *redsyncLocker) lock(ctx context.Context) (*redsync.Mutex, error) {
 	if err != nil {
 		return nil, err
 	}
-	return recipe.TryLock(ctx, l.rs, l.name, value, l.options...)
+	return tryWithCleanUp(ctx, l.rs, l.name, value, l.options...)
 }
 
 func (l *redsyncLocker) Acquire(ctx context.Context) (*Grant, error) {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"lockchaos/internal/cluster/local/process"
-	"lockchaos/internal/commands/app/sockets"
 	"lockchaos/internal/commands/app/verdict"
 )
 
@@ -134,7 +133,7 @@ func (g *gate) beforeWrite(ctx context.Context, w *Write) (record, delayed bool)
 func (g *gate) copyOf(s *sender) verdict.Sender {
 	owns := func(leader int64) bool {
 		group, _ := process.GroupOf(int(leader)) // the copy may have ended
-		return sockets.Owner(group, s.addr) != 0
+		return socketOwner(group, s.addr) != 0
 	}
 	switch {
 	case g.second.Load() == 0, verdict.Sender(s.copy.Load()) != verdict.UnknownCopy:

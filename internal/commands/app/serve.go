@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"lockchaos/internal/cluster/local/process"
-	"lockchaos/internal/commands/app/sockets"
 	"lockchaos/internal/commands/app/trap"
 	"lockchaos/internal/text/lazy"
 )
@@ -127,7 +126,7 @@ func accepts(ctx context.Context, addr string) bool {
 // listensOn reports whether a process of a group listens on a port. The port 0 stands for any.
 func listensOn(leader int, port uint16) bool {
 	group, _ := process.GroupOf(leader) // the command may have ended
-	return sockets.Listens(group, port)
+	return anyListensOn(group, port)
 }
 
 // ports returns the ports of all proxies and relays.

@@ -14,7 +14,6 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local"
 	"lockchaos/internal/cluster/local/process"
-	"lockchaos/internal/commands/app/sockets"
 	"lockchaos/internal/sys/peer"
 )
 
@@ -87,7 +86,7 @@ func (lab *Lab) admit(client net.Conn) error {
 		return nil
 	}
 	if root := int(lab.current.Load().command.Load()); root != 0 {
-		if group, _ := process.GroupOf(root); sockets.Owner(group, client.RemoteAddr()) != 0 { // the command may have ended
+		if group, _ := process.GroupOf(root); socketOwner(group, client.RemoteAddr()) != 0 { // the command may have ended
 			return nil
 		}
 	}

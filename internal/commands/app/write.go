@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"lockchaos/internal/cluster/local/process"
-	"lockchaos/internal/commands/app/sockets"
 	"lockchaos/internal/commands/app/verdict"
 )
 
@@ -57,7 +56,7 @@ func (o *observer) newSender(client net.Addr) *sender {
 	if root := int(o.command.Load()); root != 0 && o.lookups.Add(-1) >= 0 {
 		go func() {
 			if group, _ := process.GroupOf(root); len(group) > 1 { // the command may have ended
-				s.pid.Store(int64(sockets.Owner(group, client)))
+				s.pid.Store(int64(socketOwner(group, client)))
 			}
 		}()
 	}

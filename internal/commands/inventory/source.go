@@ -9,7 +9,6 @@ import (
 	"github.com/alecthomas/chroma/v2"
 
 	"lockchaos/internal/text/lazy"
-	"lockchaos/internal/text/lexers"
 )
 
 // languages maps a file extension to the name of its language in libraries.
@@ -40,7 +39,7 @@ var lexerTime = func(size int) time.Duration { return 5*time.Second + time.Durat
 // parse separates code, strings and comments.
 func parse(ext, content string) *source {
 	name := cmp.Or(lexerNames[ext], languages[ext])
-	tokens, err := lexers.Get(name).Tokenise(&chroma.TokeniseOptions{State: "root"}, content)
+	tokens, err := lexerOf(name).Tokenise(&chroma.TokeniseOptions{State: "root"}, content)
 	if err != nil {
 		panic(err) // the lexer itself is broken
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"path"
 	"slices"
 	"strings"
@@ -23,7 +24,6 @@ import (
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/concurrent"
-	"lockchaos/internal/text/duration"
 )
 
 // This file reads a saved result, and upgrades that of an earlier release to today's types. No other code knows its age.
@@ -223,7 +223,7 @@ func (r *Result) upgradeStandstills(text []byte) error {
 		for n := range row.Trials {
 			t, degree := &row.Trials[n], old.Rows[i].Trials[n]
 			if words := map[trial.Outcome]string{
-				"slow":        "the work was up to " + duration.Slowdown(degree.Slower),
+				"slow":        "the work was up to " + slowdown(degree.Slower),
 				"partly-down": fmt.Sprintf("%d of %d workers were down", degree.WorkersDown, r.Settings.Workers),
 			}[t.Work]; words != "" {
 				if t.Outcome == t.Work {
@@ -395,4 +395,10 @@ func Upgraded(s *scenario.Scenario) *scenario.Scenario {
 	upgraded.RandomFaults = s.RandomFaults || s.About == "workers hammer the resource under random faults" || isNamedAfterCause ||
 		slices.ContainsFunc(s.Faults, func(f faults.Spec) bool { return f.Row == plan.Random.Name })
 	return &upgraded
+}
+
+// slowdown words a factor with at most two digits that are not 0, as in "40× slower".
+func slowdown(factor float64) string {
+	unit := math.Pow(10, max(0, math.Floor(math.Log10(factor))-1))
+	return fmt.Sprintf("%.0f× slower", math.Round(factor/unit)*unit)
 }

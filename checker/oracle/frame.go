@@ -1,6 +1,4 @@
-// Package frame writes Porcupine's page so that a new reader can understand it. Porcupine has no options for a heading,
-// a key or the names of its rows.
-package frame
+package oracle
 
 import (
 	"encoding/json"
@@ -12,8 +10,11 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Frame has the texts around a picture.
-type Frame struct {
+// This file writes Porcupine's page so that a new reader can understand it. Porcupine has no options for a heading,
+// a key or the names of its rows.
+
+// frame has the texts around a picture.
+type frame struct {
 	Heading string
 	// Caption stands below the picture, and may be "".
 	Caption string
@@ -36,7 +37,7 @@ ul{padding:0;list-style:none}li i{display:inline-block;width:12px;height:12px;ma
 const rowNames = `<script>%s.forEach((name, row) => { document.querySelectorAll('#canvas text')[row].textContent = name })</script></body>`
 
 // Write writes the page of a check.
-func (f Frame) Write(w io.Writer, m porcupine.Model, info porcupine.LinearizationInfo) error {
+func (f frame) Write(w io.Writer, m porcupine.Model, info porcupine.LinearizationInfo) error {
 	var page strings.Builder
 	if err := porcupine.Visualize(m, info, &page); err != nil {
 		return fmt.Errorf("draw Porcupine's picture: %w", err)

@@ -1,4 +1,4 @@
-package recipe
+package locks
 
 import (
 	"context"
@@ -26,7 +26,7 @@ func connect(addresses ...string) *redsync.Redsync {
 
 func lock(ctx context.Context, rs *redsync.Redsync, name string) (*redsync.Mutex, error) {
 	for {
-		m, err := TryLock(ctx, rs, name, rand.Text(), redsync.WithFailFast(true))
+		m, err := tryWithCleanUp(ctx, rs, name, rand.Text(), redsync.WithFailFast(true))
 		if err == nil {
 			return m, nil
 		}
@@ -47,7 +47,7 @@ func TestAHungServerStopsNobody(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := TryLock(t.Context(), rs, "job", "rival", redsync.WithFailFast(true)); err == nil {
+		if _, err := tryWithCleanUp(t.Context(), rs, "job", "rival", redsync.WithFailFast(true)); err == nil {
 			t.Error("a rival has got the lock")
 		}
 		if value := a.Value(t, "job"); value != first.Value() {
@@ -62,7 +62,7 @@ func TestAFailedTryLeavesNoKey(t *testing.T) {
 	server.Client.Set(t.Context(), "job", "mine", 0) // as after a reply that came too late
 	over, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := TryLock(over, connect(server.Addr), "job", "mine"); err == nil {
+	if _, err := tryWithCleanUp(over, connect(server.Addr), "job", "mine"); err == nil {
 		t.Fatal("it has got the lock")
 	}
 	redistest.Until(t, "the key is gone", func() bool { return server.Client.Exists(t.Context(), "job").Val() == 0 })

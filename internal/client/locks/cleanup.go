@@ -1,5 +1,4 @@
-// Package recipe is the code of the option clean_up, which saved runs need. Package redlock has what we advise.
-package recipe
+package locks
 
 import (
 	"context"
@@ -7,8 +6,10 @@ import (
 	"github.com/go-redsync/redsync/v4"
 )
 
-// TryLock makes one try. If it fails, wait a random time, and call it again with a new value.
-func TryLock(ctx context.Context, rs *redsync.Redsync, name, value string, options ...redsync.Option) (*redsync.Mutex, error) {
+// This file is the code of the option clean_up, which saved runs need. Package redlock has what we advise.
+
+// tryWithCleanUp makes one try. If it fails, wait a random time, and call it again with a new value.
+func tryWithCleanUp(ctx context.Context, rs *redsync.Redsync, name, value string, options ...redsync.Option) (*redsync.Mutex, error) {
 	own := func() (string, error) { return value, nil }
 	m := rs.NewMutex(name, append(options, redsync.WithGenValueFunc(own))...)
 	err := m.TryLockContext(ctx)

@@ -1,5 +1,4 @@
-// Package cijobs gives chaos init the jobs of examples/ci.
-package cijobs
+package cli
 
 import (
 	"bytes"
@@ -9,16 +8,18 @@ import (
 	"lockchaos/examples/ci"
 )
 
-// Places maps a CI service to its files, and each file to its place in the user's repository.
-var Places = map[string]map[string]string{
+// This file gives chaos init the jobs of examples/ci.
+
+// ciPlaces maps a CI service to its files, and each file to its place in the user's repository.
+var ciPlaces = map[string]map[string]string{
 	"github": {"github-nightly.yml": ".github/workflows/locks-nightly.yml", "github-pull-request.yml": ".github/workflows/locks-pull-request.yml"},
 	"gitlab": {"gitlab-ci.yml": "locks/gitlab-ci.yml", "gitlab-nightly.yml": "locks/gitlab-nightly.yml", "last_night.py": "locks/last_night.py"},
 }
 
-// Of returns the job files for a CI service, and for the repository in the working folder. Each key is a path there.
-func Of(service string) (files map[string][]byte, err error) {
+// ciJobs returns the job files for a CI service, and for the repository in the working folder. Each key is a path there.
+func ciJobs(service string) (files map[string][]byte, err error) {
 	places := map[string]string{"setup.sh": "locks/setup.sh", "night.py": "locks/night.py", "comment.py": "locks/comment.py"}
-	maps.Copy(places, Places[service])
+	maps.Copy(places, ciPlaces[service])
 	files = map[string][]byte{}
 	for name, place := range places {
 		if files[place], err = ci.Files.ReadFile(name); err != nil {

@@ -1,4 +1,4 @@
-package lexers
+package inventory
 
 import (
 	"bytes"
@@ -19,14 +19,14 @@ func TestTheCopiesEqualTheModule(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	copies, _ := definitions.ReadDir("chroma")
+	copies, _ := lexerFiles.ReadDir("chroma")
 	if len(copies) == 0 {
 		t.Fatal("there are no copies")
 	}
 	for _, file := range copies {
 		original := filepath.Join(strings.TrimSpace(string(out)), "lexers", "embedded", file.Name())
 		want, err := os.ReadFile(original)
-		got, _ := definitions.ReadFile("chroma/" + file.Name())
+		got, _ := lexerFiles.ReadFile("chroma/" + file.Name())
 		if err != nil || !bytes.Equal(got, want) {
 			t.Errorf("chroma/%s differs from %s (%v): copy it again", file.Name(), original, err)
 		}
@@ -47,7 +47,7 @@ func TestGoHasTheCommentsAndStringsOfItsCompiler(t *testing.T) {
 			want = append(want, text)
 		}
 	}
-	tokens, err := chroma.Tokenise(Get("go"), nil, source)
+	tokens, err := chroma.Tokenise(lexerOf("go"), nil, source)
 	for _, each := range tokens {
 		if each.Type != chroma.Text {
 			got = append(got, each.Value)
