@@ -98,7 +98,7 @@ func bugWords(c results.Cause) string {
 		words += "; accepted"
 	}
 	if c.Known != nil {
-		words += clean.Line("; known as "+c.Known.Label()+" "+c.Known.Address, maxWords)
+		words = clean.Line(strings.TrimSpace(c.Known.Label()+": "+words+" "+c.Known.Address), maxWords)
 	}
 	return words
 }

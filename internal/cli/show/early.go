@@ -20,7 +20,7 @@ func KnownBugs(w io.Writer, command []string, nodes int) {
 	host, _ := libraries.OfCommand(command) // only a library has known bugs
 	fmt.Fprintf(w, "Known bugs of %s %s (the search has not started yet):\n", host.Library().Name, host.Version())
 	for _, b := range all {
-		line := b.Name() + ": " + strings.TrimSuffix(b.Summary, ".")
+		line := b.FullName() + ": " + strings.TrimSuffix(b.Summary, ".")
 		if b.Condition != "" {
 			line += ", only if " + b.Condition
 		}

@@ -104,7 +104,7 @@ func (k *KnownBug) IsLimit() bool { return k != nil && k.Kind == "limit" }
 // Title leads with the name of the known bug. The name that a command gives to the failure follows in brackets, because
 // accept files need it. k may be nil.
 func (k *KnownBug) Title(failure string) string {
-	if k == nil {
+	if k == nil || k.Name == "" {
 		return failure
 	}
 	return k.Name + " (" + failure + ")"

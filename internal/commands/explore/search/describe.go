@@ -35,7 +35,7 @@ func (r *Report) Describe() *results.Result {
 			check.Words += ", in " + counted(c.Count, "test case")
 		}
 		if c.Known != nil {
-			check.Words += "; known as " + c.Known.Label()
+			check.Words = "known as " + c.Known.Label() + ": " + check.Words
 		}
 		d.Checks = append(d.Checks, check)
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/engine/accept"
 	"lockchaos/internal/engine/libraries/knownbug"
@@ -51,9 +50,6 @@ const lateRelease = "late-release"
 
 // Title names the bug for a reader. It leads with the known bug, if there is one.
 func (m Bug) Title() string {
-	if m.Known == "" {
-		return m.Name
-	}
 	return (&results.KnownBug{Name: m.KnownName()}).Title(m.Name)
 }
 
@@ -88,7 +84,7 @@ func (c *counter) countBugs() {
 func (c *counter) lookUp(m *Bug, b checker.Bug) {
 	l := c.Scenario.Lock
 	known := knownbug.Find(knownbug.Sighting{Lock: l, Finding: b.Name})
-	if l.System != locks.External {
+	if len(l.Command) == 0 {
 		if known != nil && known.Name == knownbug.LateRelease {
 			m.Known, m.IsStock = lateRelease, !l.FailFast && !l.ContextTimeout && l.ReadTimeout == 0 // it waits for each reply
 		}

@@ -67,7 +67,7 @@ func (r *Result) Describe() *results.Result {
 			check.Run = cmp.Or(l.Evidence(m.Name).Run, m.Run)
 			check.Seen, check.Explore = m.Runs, l.Explore
 			if m.Known != "" {
-				check.Words = "the known bug " + m.KnownName() + ": " + m.Words
+				check.Words = "known as " + m.KnownName() + ": " + m.Words
 			}
 			for _, row := range l.Rows {
 				check.Runs += row.Runs

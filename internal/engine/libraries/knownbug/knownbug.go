@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/accept"
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/libraries/bugs"
@@ -30,7 +29,7 @@ func Find(s Sighting) *results.KnownBug {
 	l := s.Lock
 	candidates := bugs.OfHost(l.Command, l.Topology().Nodes, bugs.Unchecked)
 	for _, b := range bugs.All() {
-		if b.Lock == l.System || b.FullName() == LateRelease && l.Topology().Redsync && l.System != locks.External && !l.Breaker {
+		if b.Lock != "" && b.Lock == l.System || b.FullName() == LateRelease && l.Topology().Redsync && len(l.Command) == 0 && !l.Breaker {
 			candidates = append(candidates, b)
 		}
 	}
@@ -59,6 +58,6 @@ func (s Sighting) shows(b *bugs.Bug) bool {
 		return true
 	}
 	// Our own code around redsync may cause the finding of that entry, too.
-	isOfEntry := s.Lock.System == locks.External || b.Lock == s.Lock.System
+	isOfEntry := len(s.Lock.Command) > 0 || b.Lock == s.Lock.System
 	return isOfEntry && accept.Includes(strings.ReplaceAll(b.Finding, "/", "-"), s.Finding)
 }
