@@ -49,9 +49,6 @@ type Setting struct {
 // Set returns the setting NAME=VALUE.
 func Set(name string, value any) Setting { return Setting{Name: name, Value: fmt.Sprint(value)} }
 
-// Word returns a setting without a value.
-func Word(name string) Setting { return Setting{Name: name, lacksEquals: true} }
-
 // A colon in a setting must not begin another setting.
 var (
 	escape   = strings.NewReplacer("%25", "%2525", "%3A", "%253A", ":", "%3A").Replace
