@@ -132,7 +132,11 @@ func TestSpellingsOfAnAdapter(t *testing.T) {
 		"[" + cluster.Self + " host node-redlock@4.2.0 acquire] 3 ": {{"node-redlock@4.2.0", "3"}, {"node-redlock@4.2.0:nodes=3", ""}, {"node-redlock@4.2.0:nodes=3", "3"}},
 	} {
 		for _, s := range spellings {
-			texts, err := column.OnNodes([]string{s.lock}, s.nodes)
+			var err error
+			texts := []string{s.lock}
+			if s.nodes != "" {
+				texts, err = column.OnNodes(texts, s.nodes)
+			}
 			columns, errOfHammer := column.Parse(texts, column.Settings{TTL: time.Second})
 			text, errOfFlags := chooseLock(s.lock, nil, s.nodes)
 			l, errOfRun := scenario.ParseLock(text)

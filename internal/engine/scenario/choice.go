@@ -86,7 +86,7 @@ func (l Lock) HasServersOf(other Lock) bool {
 // OnNodes adds one value of --nodes to a lock, and refuses nodes on which the lock cannot run. See Layout.
 func OnNodes(spec lockspec.Spec, nodes string) (lockspec.Spec, error) {
 	spec, err := spec.OnNodes(nodes)
-	if err == nil && spec.IsCommand() {
+	if err == nil && (spec.IsCommand() || nodes == "") {
 		return spec, checkLayout(nodes)
 	}
 	if err == nil {
