@@ -19,9 +19,22 @@ const settingsPage = `# Reference: settings
 
 <!-- Made by "make names" from internal/cli/locksettings.go, settingspage_test.go and the locks themselves. -->
 
-In ~chaos hammer~ and ~chaos versus~, you configure a lock by appending settings to its name, as in ~--locks sentinel,sentinel:wait=1~. The options of each built-in lock are in [scenario-keys.md](scenario-keys.md#lock-systems). [How it works](how.md#words) defines terms such as lease and fencing token.
+You configure a lock by appending settings to its name, as in ~--locks sentinel,sentinel:wait=1~. The options of each built-in lock are in [scenario-keys.md](scenario-keys.md#lock-systems). [How it works](how.md#words) defines terms such as lease and fencing token.
 
 %s
+## Where a setting works
+
+A lock is written in the same way in ~hammer~, ~versus~, ~run~, ~explore~, ~replay~ and suites. ~redlock:nodes=3~ and ~redlock --nodes 3~ mean the same lock. If a command cannot run a lock, it says why and exits with 64.
+
+| setting | limits |
+| --- | --- |
+| ~nodes~, ~replicas~ | ~explore~ needs independent Redis nodes or PostgreSQL, and runs ~redlock~ on 3 or 5 nodes. ~replay~ keeps the nodes of the saved run. |
+| options of a client or a library, such as ~wait=1~ | All commands take them. ~run~, ~explore~ and ~replay~ also take them as ~--option wait=1~. |
+| ~watchdog~ | ~explore~ refuses it, because it makes each renewal itself. |
+| all other settings on this page | They change the servers, so only ~hammer~ and ~versus~ take them. A scenario sets its servers under [~nodes~](scenario-keys.md). |
+
+If ~--locks~ has an adapter or a library, ~--nodes~ leaves the built-in locks on their own servers, except for ~--nodes managed~.
+
 ## Plain and hardened
 
 A built-in lock without settings is called *plain*. It uses the defaults of Redis and of its client, except for [shorter timeouts and no snapshots](internals/methods.md#plain-locks), so its servers have no append-only file and no memory limit.
