@@ -35,6 +35,8 @@ var seenByChecker = []string{"checker", "workloads/workload", "internal/history"
 // countsAndWords has the packages that count or word the results of hammer. They see a run only through its verdict.
 var countsAndWords = []string{"internal/commands/hammer/tally", "internal/commands/hammer/answer", "internal/commands/hammer/year"}
 
+const versus = "internal/commands/versus"
+
 var rawRun = []string{"internal/history", "checker/facts", "checker/oracle"}
 
 func isIn(dir string, folders ...string) bool {
@@ -76,6 +78,7 @@ func TestImportsPointDownwards(t *testing.T) {
 				t.Errorf("%s imports %s, but the checker may see only the history and the workloads", file, to)
 			case isIn(from, countsAndWords...) && slices.Contains(rawRun, to):
 				t.Errorf("%s imports %s, but may only count verdicts", file, to)
+			case isIn(from, versus) && isIn(to, "internal/commands/hammer"): // it is a mode of that command
 			case command != "" && command != to && !slices.Contains([]string{"", command}, commandOf(from)):
 				t.Errorf("%s imports %s, but may see only the root package of that command", file, to)
 			}
