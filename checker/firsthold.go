@@ -15,8 +15,8 @@ import (
 // The holder that the faults aim at, and its rival.
 const firstHolder, firstRival = "w1", "w2"
 
-// FirstHold describes the first hold of w1.
-type FirstHold struct {
+// firstHold describes the first hold of w1.
+type firstHold struct {
 	Nodes      int  // how many nodes had the lock of w1 when a rival asked
 	Contended  bool // a rival asked for the lock meanwhile
 	ToldInTime bool // w1 had no deadline of its own, and a rival got the lock: only a timely notice can stop w1
@@ -30,9 +30,9 @@ type FirstHold struct {
 	Moved int
 }
 
-// FirstHoldIn also reads a history that proves nothing else.
-func FirstHoldIn(h *history.History) FirstHold {
-	var m FirstHold
+// firstHoldIn also reads a history that proves nothing else.
+func firstHoldIn(h *history.History) firstHold {
+	var m firstHold
 	from, to := m.follow(h.Events)
 	waits := processorWaitsOf(h)
 	m.Stall, m.StallInRun = waits.worst(from, to+h.Header.TTL/10), waits.worst(0, math.MaxInt64)
@@ -49,7 +49,7 @@ func FirstHoldIn(h *history.History) FirstHold {
 }
 
 // follow reads the events up to the first release of w1, and returns the time of its hold.
-func (m *FirstHold) follow(events []history.Event) (from, to time.Duration) {
+func (m *firstHold) follow(events []history.Event) (from, to time.Duration) {
 	var nodes []string
 	var first *history.Event // the first acquire of w1
 	var holds, endless, failed, asked bool

@@ -17,15 +17,15 @@ func TestFirstHold(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		events []history.Event
-		want   FirstHold
+		want   firstHold
 	}{
-		"w2 asks too early":      {[]history.Event{asks(0, "w1"), asks(10*ms, "w2"), gets("w1", history.Failed, 0)}, FirstHold{}},
-		"w1 is refused":          {[]history.Event{asks(0, "w1"), gets("w1", history.Failed, 0), asks(10*ms, "w2")}, FirstHold{Refused: true}},
-		"its library retries":    {[]history.Event{asks(0, "w1"), asks(2000*ms, "w2")}, FirstHold{Refused: true}},
-		"w1 gets it at last":     {[]history.Event{asks(0, "w1"), gets("w1", history.Failed, 0), gets("w1", history.OK, ms), asks(0, "w2")}, FirstHold{Contended: true}},
-		"w1 has no own deadline": {[]history.Event{gets("w1", history.OK, 0), asks(0, "w2"), gets("w2", history.OK, 0)}, FirstHold{Contended: true, ToldInTime: true}},
+		"w2 asks too early":      {[]history.Event{asks(0, "w1"), asks(10*ms, "w2"), gets("w1", history.Failed, 0)}, firstHold{}},
+		"w1 is refused":          {[]history.Event{asks(0, "w1"), gets("w1", history.Failed, 0), asks(10*ms, "w2")}, firstHold{Refused: true}},
+		"its library retries":    {[]history.Event{asks(0, "w1"), asks(2000*ms, "w2")}, firstHold{Refused: true}},
+		"w1 gets it at last":     {[]history.Event{asks(0, "w1"), gets("w1", history.Failed, 0), gets("w1", history.OK, ms), asks(0, "w2")}, firstHold{Contended: true}},
+		"w1 has no own deadline": {[]history.Event{gets("w1", history.OK, 0), asks(0, "w2"), gets("w2", history.OK, 0)}, firstHold{Contended: true, ToldInTime: true}},
 	} {
-		got := FirstHoldIn(&history.History{Events: c.events})
+		got := firstHoldIn(&history.History{Events: c.events})
 		if got != c.want {
 			t.Errorf("%s: %+v, expected %+v", name, got, c.want)
 		}

@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/cli/failure"
 	"lockchaos/internal/cli/hostcmd"
 	"lockchaos/internal/cli/show"
+	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
@@ -31,8 +32,7 @@ import (
 
 type versusFlags struct {
 	runFlags
-	locks  []string // those of --locks and --lock
-	sample string   // the part of the seeds that this child process simulates
+	locks []string // those of --locks and --lock
 }
 
 var versusFormats = []string{"comment", "html", "json", "markdown", "terminal"}
@@ -67,9 +67,6 @@ func (f *versusFlags) command() *cobra.Command {
 				return exit.Usage(err)
 			}
 			f.World.Value = c.Describe().World
-			if f.sample != "" {
-				simulate(cmd.Context(), func(bubble func(func())) int { return exit.Finish(f.samplePart(c, bubble)) })
-			}
 			return f.compare(cmd.Context(), c, cmd.OutOrStdout())
 		},
 	}
@@ -79,8 +76,6 @@ func (f *versusFlags) command() *cobra.Command {
 	flags.StringVar(&f.results, "results", results.DefaultRoot, resultsHelp)
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all steps and settings, and a line for each run; chaos report -v prints the same later")
 	call.AddInto(flags, &f.into)
-	flags.StringVar(&f.sample, "sample", "", "")
-	flags.Lookup("sample").Hidden = true
 	return withLockHint(cmd)
 }
 
@@ -95,7 +90,7 @@ func (f *versusFlags) plan(checkHost func(command []string) error) (*versus.Comp
 	}
 	e := f.Experiment
 	e.Locks.Value = f.locks
-	return versus.Plan(e, call.Repeat(results.KindVersus, f.flags), checkHost)
+	return versus.Plan(e, hammer.Caller{Repeat: call.Repeat(results.KindVersus, f.flags), Bubble: inBubble}, checkHost)
 }
 
 func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.Writer) error {
@@ -108,11 +103,13 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	}
 	log.SetOutput(io.Discard) // the libraries whose cost this process measures report each connection
 	progress := clean.NewScreen(os.Stderr)
-	width, live := show.Terminal(progress)
 	batch := c.Batch()
 	batch.Jobs, batch.Root = f.Jobs.Or(batch.Jobs), f.results
 	batch.Canary = standard.canary
-	batch.Progress = report.NewProgress(progress, live, width, f.verbose)
+	batch.Progress = runner.NoProgress{}
+	if width, _ := show.Terminal(progress); f.verbose {
+		batch.Progress = report.NewProgress(progress, false, width, true)
+	}
 	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error {
 		r := call.Heading(c.Describe(), call.Of(results.KindVersus, f.flags))
 		if err := call.Begin(r, f.results, f.into); err != nil {
@@ -136,7 +133,11 @@ func missingPrograms(locks []string) error {
 
 // show runs a comparison, and prints its table.
 func (f versusFlags) show(ctx context.Context, c *versus.Comparison, batch runner.Batch, progress, out io.Writer) error {
-	done, err := c.Run(ctx, batch, append(slices.Clone(os.Args[1:]), "--sample"), progress)
+	columns := show.Columns(progress)
+	if f.verbose { // the line of each run would tear a bar
+		columns = 0
+	}
+	done, err := c.Run(ctx, batch, progress, columns)
 	if len(c.Runs) > 0 {
 		_, unwritten := show.Batch(io.Discard, c.Dir, c.Runs, false)
 		err = errors.Join(err, unwritten)
@@ -160,15 +161,4 @@ func (f versusFlags) show(ctx context.Context, c *versus.Comparison, batch runne
 		return exit.Harness(err)
 	}
 	return exit.Quietly(c.ExitCode())
-}
-
-func (f versusFlags) samplePart(c *versus.Comparison, bubble func(func())) error {
-	part, err := results.ParseShard(f.sample)
-	if err != nil {
-		return exit.Usage(err)
-	}
-	if err := c.Sample(bubble, part, os.Stdout); err != nil {
-		return exit.Harness(err)
-	}
-	return nil
 }

@@ -85,7 +85,7 @@ func TestVersus(t *testing.T) {
 	}
 	golden.Check(t, "testdata/versus.golden", cells.String())
 	runs, err := results.Runs(dir)
-	isScripted := func(run string) bool { return strings.HasPrefix(run, filepath.Join(dir, "outages")) }
+	isScripted := func(run string) bool { return !strings.Contains(run, ".versus-") }
 	if runs = slices.DeleteFunc(runs, isScripted); err != nil || len(runs) > 120 {
 		t.Errorf("%d runs of the search are saved, expected only those that the page shows: %v", len(runs), err)
 	}

@@ -10,7 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/commands/versus/result"
+	"lockchaos/checker"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/sys/concurrent"
 	"lockchaos/internal/sys/subprocess"
@@ -71,7 +72,7 @@ func versusCells(t *testing.T, world string, flags ...string) map[shownCell]stri
 	admitPostgres(t, c.tmp)
 	c.expect(t, results.ExitExpected)
 	t.Log("\n" + c.out.String())
-	var saved result.Table
+	var saved export.File
 	dir, err := results.Latest(root)
 	if err == nil {
 		err = results.Load(dir, "versus.json", &saved)
@@ -86,12 +87,12 @@ func versusCells(t *testing.T, world string, flags ...string) map[shownCell]stri
 			switch {
 			case cell.Skip != nil:
 				text = "n/a"
-			case cell.Failed() && cell.Answer != result.Broken:
+			case cell.Failed() && cell.Answer != checker.Broken:
 				text = "two holders"
-			case cell.Held() && cell.Hammer.IsMeasured():
+			case cell.Held() && cell.Hammer != nil && cell.Hammer.Work != "":
 				text = cell.Hammer.Work
 			}
-			cells[shownCell{row.Title, cell.Lock}] = text
+			cells[shownCell{row.Title, cell.Name}] = text
 		}
 	}
 	return cells

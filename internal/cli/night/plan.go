@@ -183,7 +183,7 @@ func planSearch(e experiment.Experiment) (*results.Result, error) {
 }
 
 func planVersus(e experiment.Experiment) (*results.Result, error) {
-	plan, err := versus.Plan(e, "", checkCommand)
+	plan, err := versus.Plan(e, hammer.Caller{}, checkCommand)
 	if err != nil {
 		return nil, err
 	}

@@ -42,6 +42,7 @@ func (p *Plan) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 		return nil, err
 	}
 	t := &test{Plan: p, batch: batch, meter: meter, result: &Result{Dir: batch.Dir, counts: p.emptyResult()}}
+	t.result.isExported = p.Search() != nil
 	t.result.counts.Started = planned.Started
 	err := t.playUnseen(ctx)
 	if err == nil {

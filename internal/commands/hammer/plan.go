@@ -17,6 +17,7 @@ import (
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -58,7 +59,7 @@ type Plan struct {
 	skippedLocks []string
 }
 
-// mode is the way in which a test gets its faults: scripted, random, or from the user on their own Redis.
+// mode is the way in which a test gets its faults: scripted, random, searched, or from the user on their own Redis.
 type mode interface {
 	// plan refuses the settings that the mode cannot serve, and completes the settings.
 	plan(o request) error
@@ -87,6 +88,9 @@ func (o request) mode(p *Plan) mode {
 
 // New checks an experiment, and plans its test. Its errors are the user's.
 func New(e experiment.Experiment, c Caller) (p *Plan, err error) {
+	if e.Command == experiment.Versus {
+		return newSearch(request{e, c})
+	}
 	if e.Faults.Value == nil {
 		e.Faults.Value = defaultFaults()
 	}
@@ -153,20 +157,28 @@ func (p *Plan) Batch() (batch runner.Batch, needed []string) {
 			needed = append(needed, x.scenario.Name)
 		}
 	}
+	batch.Jobs = p.atOnce()
+	if m, isSearched := p.mode.(*searched); isSearched {
+		m.complete(&batch)
+	}
+	return batch, needed
+}
+
+// atOnce returns how many runs of a round this machine carries.
+func (p *Plan) atOnce() int {
 	const runsPerProcessor, workersPerProcessor = 5, 40 // they mostly wait
 	processors := max(2, runtime.NumCPU())
 	fit := max(1, min(runsPerProcessor*processors, workersPerProcessor*processors/p.settings.Workers))
 	switch runs := len(p.rows()); {
-	case batch.IsSimulated():
-		batch.Jobs = p.processors()
+	case p.world == scenario.Simulation:
+		return p.processors()
 	case p.awaitsFailover:
-		batch.Jobs = runs
+		return runs
 	case len(p.kinds) > 0: // several rounds can share the machine
-		batch.Jobs = min(fit, max(runs, p.footprint().perProcessor*processors/p.settings.Workers))
+		return min(fit, max(runs, p.footprint().perProcessor*processors/p.settings.Workers))
 	default:
-		batch.Jobs = min(fit, runs)
+		return min(fit, runs)
 	}
-	return batch, needed
 }
 
 // emptyResult returns the result of the test before its first run.

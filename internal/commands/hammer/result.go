@@ -30,9 +30,18 @@ type Result struct {
 	// Dir is the folder of the saved runs, which the commands of the page name.
 	Dir string
 
+	// Searched has the runs that have confirmed a search. WhyUnscripted is set if its settings allowed no scripted trial.
+	Searched      []*results.Assessment
+	WhyUnscripted string
+
 	counts *tally.Result
 	toPage string // the command that writes the page of a revised year
+	// isExported is set if the caller saves the counts in a format of its own.
+	isExported bool
 }
+
+// Counts returns the counts for an export.
+func (r *Result) Counts() *tally.Result { return r.counts }
 
 // Open reads the result in a folder.
 func Open(dir string) (*Result, error) {
@@ -115,6 +124,9 @@ func (r *Result) saveJSON() error {
 
 // saveSoFar saves the counts, so that a test that is killed leaves them.
 func (r *Result) saveSoFar() error {
+	if r.isExported {
+		return nil
+	}
 	r.counts.Unfinished = "it has not ended"
 	return r.saveJSON()
 }
@@ -124,6 +136,9 @@ func (r *Result) finish(why error) (*Result, error) {
 	r.counts.Unfinished = ""
 	if why != nil {
 		r.counts.Unfinished = why.Error()
+	}
+	if r.counts.IsSearch() {
+		return r, r.counts.SavePicture(r.Dir)
 	}
 	rows := r.counts.Rows
 	hasUnseen := slices.ContainsFunc(rows, func(row *tally.Row) bool { return row.Unseen != nil })

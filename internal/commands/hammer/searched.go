@@ -2,119 +2,210 @@ package hammer
 
 import (
 	"cmp"
-	"path"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
 	"slices"
 	"time"
 
-	"lockchaos/checker"
-	"lockchaos/checker/facts"
-	"lockchaos/checker/trial"
-	"lockchaos/internal/commands/hammer/answer"
-	"lockchaos/internal/commands/hammer/evidence"
+	"lockchaos/internal/commands/hammer/confirm"
+	"lockchaos/internal/commands/hammer/search"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/history"
-	"lockchaos/internal/report/document"
+	"lockchaos/internal/engine/experiment"
+	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/input"
 	"lockchaos/workloads/workload"
 )
 
-// This file lets versus count the runs of its search beside the scripted trials, and show them in the same table.
-
-// Package answer explains these types. Exhibit is the evidence of a trial or an incident.
-type (
-	Cell    = answer.Cell
-	Search  = answer.Search
-	Remark  = answer.Remark
-	Line    = answer.Line
-	Entry   = answer.Entry
-	Exhibit = evidence.Exhibit
-)
-
-// The entries that have no result.
-var (
-	NotApplicable = answer.NotApplicable
-	Untested      = answer.Untested
-)
-
-// LongestLease is that of a scripted trial. With a longer --ttl, the trials get a shorter one.
-const LongestLease = longestInTable
-
-// Trials has the scripted and the searched trials of some locks, with one row for each lock.
-type Trials struct{ tally.Result }
-
-// NewTrials returns counts without a lock.
-func NewTrials(command, workload string, ttl time.Duration) *Trials {
-	s := tally.Settings{Workload: workload, TTL: ttl, LaggingTTL: ttl, ReturningTTL: ttl}
-	return &Trials{tally.Result{Version: tally.Version, Method: tally.Method, Command: command, Settings: s, Picture: evidence.Picture}}
+// searched is the mode of chaos versus. After the scripted trials, which measure the outages, it searches the worst
+// case of each fault in the simulation, and confirms that case in the world of the test.
+type searched struct {
+	scripted
+	ways    *search.Plan
+	request request
+	// whyUnscripted says which setting the scripted trials cannot have, such as a lease of many minutes.
+	whyUnscripted string
 }
 
-// AddLock adds a lock without trials. typed is its value of --locks.
-func (t *Trials) AddLock(name, typed string, hasOwnTimeouts bool) {
-	t.Rows = append(t.Rows, &tally.Row{Lock: name, Series: typed, Guard: workload.None, Setup: tally.Setup{HasOwnTimeouts: hasOwnTimeouts}})
-}
-
-// AddScripted gives a lock its first trials, which it had under some name in the result in dir.
-func (t *Trials) AddScripted(lock int, r *Result, name, dir string) {
-	row, from := t.Rows[lock], r.counts.Lock(name).Rows[0]
-	t.Settings, row.Setup = r.counts.Settings, from.Setup
-	t.Settings.Faults = nil
-	row.Client, row.Changed = "", "" // versus describes its columns itself
-	row.Runs, row.Incidents, row.Service = from.Runs, from.Incidents, from.Service
-	for _, x := range from.Trials {
-		x.Run = path.Join(dir, x.Run)
-		row.Trials = append(row.Trials, x)
+// newSearch plans a search, and the scripted trials of its locks and faults if the settings allow them.
+func newSearch(o request) (*Plan, error) {
+	ways, err := search.New(o.Experiment)
+	if err != nil {
+		return nil, err
 	}
-	for _, x := range from.Examples {
-		x.Run = path.Join(dir, x.Run)
-		row.Examples = append(row.Examples, x)
+	m := &searched{ways: ways, request: o}
+	var locks, kinds []string
+	isScripted := func(c *tally.WorstCase) bool { // a worker without its own clock would end all scripted trials
+		return slices.Contains(catalogue.All(), c.Fault) && (c.Skip == nil || !c.Skip.Impossible && !c.Fault.SetsWorkerClock)
+	}
+	for _, l := range m.ways.Locks {
+		if l.Has(isScripted) {
+			locks = append(locks, l.Typed)
+		}
+	}
+	for i, c := range m.ways.Locks[0].Cases {
+		if slices.ContainsFunc(m.ways.Locks, func(l *tally.Search) bool { return isScripted(l.Cases[i]) }) {
+			kinds = append(kinds, c.Fault.Name)
+		}
+	}
+	s := m.ways.Settings
+	m.Plan = &Plan{command: o.Repeat, world: m.ways.World, machine: ofThisMachine(), settings: tally.Settings{Workload: s.Workload, Workers: s.Hosts, TTL: s.TTL}}
+	switch p, err := m.planTrials(locks, kinds); {
+	case kinds == nil:
+	case err != nil:
+		m.whyUnscripted = err.Error()
+	default:
+		m.Plan = p
+	}
+	m.mode = m
+	return m.Plan, nil
+}
+
+// Search returns the plan of the search, or nil in another mode.
+func (p *Plan) Search() *search.Plan {
+	if m, isSearched := p.mode.(*searched); isSearched {
+		return m.ways
+	}
+	return nil
+}
+
+// planTrials plans scripted trials of the counter, with the lock alone.
+func (m *searched) planTrials(locks, kinds []string) (*Plan, error) {
+	if m.ways.Settings.TTL > longestInTable { // trials with another lease must not count beside those of the search
+		return nil, fmt.Errorf("a lease above %s in its scripted trials", longestInTable)
+	}
+	e, asked := experiment.For(experiment.Hammer), m.request
+	e.Locks.Value, e.Faults.Value, e.Guards.Value, e.World.Value = locks, kinds, []string{workload.None}, m.ways.World
+	e.Servers, e.Workers, e.Work = asked.Servers, asked.Workers, asked.Work
+	return New(e, asked.Caller)
+}
+
+// complete gives the batch the ways of the search. Their runs mostly wait for a lease to end, so a longer one allows
+// more of them at once.
+func (m *searched) complete(batch *runner.Batch) {
+	batch.Scenarios = append(m.ways.Scenarios(), batch.Scenarios...)
+	batch.Jobs = 6 * runtime.NumCPU()
+	// The nodes of a cluster gossip all the time, and the adapter of a library may start a virtual machine.
+	if slices.ContainsFunc(m.ways.Locks, func(l *tally.Search) bool { return l.System.Sharded || l.External() }) {
+		batch.Jobs /= 2
+	}
+	if m.ways.Settings.TTL >= 8*time.Second {
+		batch.Jobs *= 2
 	}
 }
 
-// Show gives a fault its row in the table.
-func (t *Trials) Show(f *catalogue.Fault) { t.Settings.Faults = append(t.Settings.Faults, f.Name) }
-
-// LeaveOut says that a fault cannot happen to a lock.
-func (t *Trials) LeaveOut(lock int, f *catalogue.Fault) { t.Locks()[lock].SetNotApplicable(f) }
-
-// Add counts one trial. Without an Outcome, it has only looked for a second holder. With a Cause, it has found one.
-func (t *Trials) Add(lock int, f *catalogue.Fault, c Cell, isSearched bool) {
-	row, e := t.Rows[lock], cmp.Or(c.Evidence, new(Exhibit))
-	x := tally.Trial{Kind: f.Name, Outcome: cmp.Or(c.Outcome, trial.Held), Work: cmp.Or(c.Outcome, trial.Untested), IsSearched: isSearched}
-	if c.Outcome == "" {
-		x.Hold = trial.Stretched
-	}
-	if c.Cause != "" {
-		row.Examples = append(row.Examples, tally.Incident{Kind: f.Name, Cause: c.Cause, Run: c.Run, Exhibit: *e})
-		x.Outcome, x.Condition, e = trial.Broke, c.Condition, nil
-	}
-	row.Runs++
-	row.Trials = append(row.Trials, tally.Trials{Trial: x, N: 1, Longest: c.Outage, Run: c.Run, Exhibit: e})
-}
-
-// Document returns the table and the evidence of the trials, within the further parts of a search. dir is the folder
-// of their runs, or "".
-func (t *Trials) Document(s Search, dir string) document.Document {
-	return answer.Searched(&t.Result, s, dir)
-}
-
-// Name returns the name that the result has for one of --locks, or "".
-func (p *Plan) Name(text string) string {
-	if i := slices.IndexFunc(p.locks, func(l *lock) bool { return l.Text == text }); i >= 0 {
-		return p.locks[i].name
-	}
-	return ""
-}
-
-// Cell sums up the trials of a lock with a fault, or returns nil if it has none. The cell calls the folder of the result dir.
-func (r *Result) Cell(lock string, f *catalogue.Fault, dir string) *Cell {
-	return answer.CellOf(r.counts, r.counts.Lock(lock), f, dir)
-}
-
-// ExhibitOf returns the evidence of the first incident in a run of any scenario, or nil.
-func ExhibitOf(h *history.History, v *checker.Verdict) *Exhibit {
-	r, err := facts.New(h)
-	if err != nil || len(v.Incidents) == 0 { // the checker has read the same history
+func (m *searched) fit(batch runner.Batch) error {
+	if m.kinds == nil {
 		return nil
 	}
-	return new(evidence.Of(r, v).OfIncident(v.Incidents[0]))
+	err := m.scripted.fit(batch)
+	if _, isRefused := errors.AsType[*input.FlagError](err); isRefused {
+		m.whyUnscripted, m.locks, m.kinds, err = err.Error(), nil, nil, nil
+	}
+	return err
+}
+
+// describe leaves the client to the list of the columns.
+func (m *searched) describe(l *lock, s *tally.Setup) {
+	m.scripted.describe(l, s)
+	s.Client, s.Changed = "", ""
+}
+
+// forTrials returns the batch of the scripted trials.
+func (m *searched) forTrials(batch runner.Batch) runner.Batch {
+	batch.Suite, batch.Canary, batch.Jobs = "", nil, min(batch.Jobs, m.atOnce())
+	return batch
+}
+
+func (m *searched) duration(batch runner.Batch) time.Duration {
+	if m.kinds == nil {
+		return 0
+	}
+	return m.scripted.duration(m.forTrials(batch))
+}
+
+func (m *searched) play(ctx context.Context, t *test) (err error) {
+	batch := t.batch
+	t.batch, t.result.WhyUnscripted = m.forTrials(batch), m.whyUnscripted
+	if m.kinds != nil {
+		err = m.scripted.play(ctx, t)
+	}
+	counts := t.result.counts
+	counts.Rows = m.rowsOfAll(t)
+	if err == nil {
+		err = m.playWays(ctx, t, batch)
+	} else {
+		confirm.New(m.ways) // it counts each run as missing
+	}
+	counts.CountSearches()
+	counts.CountScripted()
+	for _, l := range counts.Locks() {
+		if err == nil && ctx.Err() == nil {
+			err = m.measureRemedies(ctx, t, l)
+		}
+	}
+	return err
+}
+
+// rowsOfAll returns a row for each lock of the search, with its scripted trials if it had any.
+func (m *searched) rowsOfAll(t *test) (rows []*tally.Row) {
+	for _, s := range m.ways.Locks {
+		row := &tally.Row{Guard: workload.None}
+		if i := slices.IndexFunc(m.locks, func(l *lock) bool { return l.Text == s.Typed }); i >= 0 {
+			row = t.counted(m.locks[i]).Rows[0]
+		}
+		row.Lock, row.Series, row.Search = s.Label(), s.Typed, s
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// playWays searches in the simulation, and runs the chosen ways.
+func (m *searched) playWays(ctx context.Context, t *test, batch runner.Batch) (err error) {
+	planned, bubble := m.ways.Scenarios(), m.request.Bubble
+	if batch.IsSimulated() {
+		bubble = batch.Around
+	}
+	t.meter.followWait("Searching for failures in the simulation.", 0)
+	unfinished := onAllProcessors(ctx, runtime.GOMAXPROCS(0), m.ways.Simulated(), func(c *search.Cell) error { return c.Simulate(ctx, bubble) })
+	isRefused := func(s *scenario.Scenario) bool { // by the world
+		isSame := func(other *scenario.Scenario) bool { return other.Name == s.Name }
+		return slices.ContainsFunc(planned, isSame) && !slices.ContainsFunc(batch.Scenarios, isSame)
+	}
+	batch.Scenarios = slices.DeleteFunc(m.ways.Scenarios(), isRefused)
+	rounds, r := confirm.New(m.ways), t.result
+	r.Searched, err = rounds.Run(ctx, batch, func(runs int, length time.Duration) {
+		t.meter.followWait(fmt.Sprintf("Confirming the worst cases in %d runs.", runs), length)
+	})
+	if batch.IsSimulated() && !m.request.KeepRuns.Value && len(r.Searched) > 0 {
+		var kept error
+		r.Searched, kept = rounds.Trim(batch.Dir, r.Searched)
+		err = errors.Join(err, kept)
+	}
+	return cmp.Or(err, unfinished)
+}
+
+// measureRemedies lets a server of a user's lock die with all its remedies, because those can cost more than they gain.
+func (m *searched) measureRemedies(ctx context.Context, t *test, l *tally.Lock) error {
+	s, death := l.Search(), l.Death()
+	if s.Mended == "" || !s.IsUsers() || death == nil {
+		return nil
+	}
+	p, err := m.planTrials([]string{s.Mended}, []string{death.Name})
+	if err != nil {
+		return err
+	}
+	p.locks[0].Name = s.Name + "-with-remedies"
+	batch, _ := p.Batch() // the world has run this fault on the same servers
+	t.batch.Scenarios = batch.Scenarios
+	if err := errors.Join(p.fitToWorld(t.batch), p.learnLocks(ctx, t.batch)); err != nil {
+		return err
+	}
+	mended := &test{Plan: p, batch: t.batch, meter: t.meter, result: &Result{counts: p.emptyResult(), isExported: true}}
+	err = p.mode.play(ctx, mended)
+	s.MendedDeath = mended.counted(p.locks[0]).Cell(death)
+	return err
 }

@@ -1,6 +1,5 @@
-// Package versus is the command chaos versus: the worst case for each cell of hammer's table, and the steps that fix it.
-// Package search looks for that case in the simulation, and rounds runs it. Package result counts those runs beside
-// the scripted trials of hammer, which scripted.go runs. hammer shows the table, and package answer has the further sections.
+// Package versus is the command chaos versus: hammer in its searched mode, with the speed of each lock and the steps
+// that fix it. Package export has its file, and package answer its further sections.
 package versus
 
 import (
@@ -10,8 +9,7 @@ import (
 
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/commands/versus/answer"
-	"lockchaos/internal/commands/versus/result"
-	"lockchaos/internal/commands/versus/search"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
@@ -19,75 +17,46 @@ import (
 
 // The folder of a comparison has it as JSON in File, and as HTML in Page.
 const (
-	File = result.Suite + ".json"
-	Page = result.Suite + ".html"
+	File = export.Suite + ".json"
+	Page = export.Suite + ".html"
 )
 
 // Comparison is first a plan, and after Run also its result. Its JSON form is versus.json.
 type Comparison struct {
-	plan     *search.Plan // nil for a comparison that was read
-	hammer   *hammer.Plan // nil if it has refused the settings
-	answer   *answer.Answer
-	keepRuns bool
-	// Dir is the directory of the saved runs and pages. Run sets it and Runs.
+	hammer *hammer.Plan // nil for a comparison that was read
+	file   *export.File
+	// Dir is the directory of the saved runs and pages. Run sets it, and the Runs of the search.
 	Dir  string
 	Runs []*results.Assessment
 }
 
-// Plan checks an experiment. Its errors are the user's. repeat is the line that repeats it, for its pages. checkHost
-// may be nil, and may refuse the command of a host.
-//
-// If the Redis of a user would take too long on local servers, the simulation replaces them, unless the user chose them.
-func Plan(e experiment.Experiment, repeat string, checkHost func(command []string) error) (*Comparison, error) {
-	s := result.SettingsOf(e)
-	named, err := parseFaults(e.Faults.Value)
+// Plan checks an experiment. Its errors are the user's. checkHost may refuse the command of an adapter.
+func Plan(e experiment.Experiment, caller hammer.Caller, checkHost func(command []string) error) (*Comparison, error) {
+	p, err := hammer.New(e, caller)
 	if err != nil {
 		return nil, err
 	}
-	p, err := search.New(s, e.World.Value, e.Locks.Value, rowsOf(named)...)
-	if err != nil {
-		return nil, err
-	}
-	if why := p.TooSlow(); why != "" && e.World == experiment.Default(scenario.Local) {
-		p, err = search.New(s, scenario.Simulation, e.Locks.Value, rowsOf(named)...)
-		if err != nil {
-			return nil, err
-		}
-		p.Table.WhySimulated = why
-	}
-	t := p.Table
-	if err := checkTargets(t, named); err != nil {
-		return nil, err
-	}
-	for i := 0; checkHost != nil && i < len(t.Locks); i++ {
-		if err := checkHost(t.Locks[i].Command); err != nil {
+	c := &Comparison{hammer: p, file: export.New(p.Search())}
+	c.file.Command, c.file.Trimmed = caller.Repeat, c.file.World == scenario.Simulation && !e.KeepRuns.Value
+	for _, l := range c.file.Locks {
+		if err := checkHost(l.Command); err != nil {
 			return nil, err
 		}
 	}
-	t.Command = repeat
-	return &Comparison{plan: p, hammer: planScripted(t), answer: &answer.Answer{Table: t}, keepRuns: e.KeepRuns.Value}, nil
+	return c, nil
 }
-
-// Sample simulates one part of the searches and random moments, and writes them for Run.
-func (c *Comparison) Sample(bubble func(func()), part results.Shard, out io.Writer) error {
-	return c.plan.Simulate(bubble, part, func(s search.Sample) error { return json.NewEncoder(out).Encode(s) })
-}
-
-// endings has the ending of the saved page for each format.
-var endings = map[string]string{"terminal": ".txt", "html": ".html", "markdown": ".md", "json": ".json"}
 
 // Write writes the result in the format terminal, verbose, comment, markdown, html or json. columns
 // is the width of a terminal, or 0.
 func (c *Comparison) Write(w io.Writer, format string, columns int) error {
-	c.answer.Dir = c.Dir
-	return c.answer.Write(w, format, columns)
+	return answer.Write(w, c.file, format, c.Dir, columns)
 }
 
 // ExitCode is 0 if every cell has a proved answer, even if this answer is two holders. A figure that a busy
 // machine has spoilt is left out, and does not change it.
 func (c *Comparison) ExitCode() int {
 	switch {
-	case len(answer.Gaps(c.answer.Table)) == 0:
+	case len(answer.Gaps(c.file)) == 0:
 		return results.ExitExpected
 	case slices.ContainsFunc(results.NotReplaced(c.Runs), func(a *results.Assessment) bool { return a.Error != "" }):
 		return results.ExitHarness
@@ -96,13 +65,13 @@ func (c *Comparison) ExitCode() int {
 }
 
 // Describe returns the comparison in the shape of all results, with a check for each cell.
-func (c *Comparison) Describe() *results.Result { return answer.Describe(c.answer.Table) }
+func (c *Comparison) Describe() *results.Result { return answer.Describe(c.file) }
 
 // MarshalJSON implements json.Marshaler.
-func (c *Comparison) MarshalJSON() ([]byte, error) { return json.Marshal(c.answer) }
+func (c *Comparison) MarshalJSON() ([]byte, error) { return json.Marshal(c.file) }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (c *Comparison) UnmarshalJSON(text []byte) (err error) {
-	c.answer, err = answer.Decode(text)
+	c.file, err = export.Decode(text)
 	return err
 }

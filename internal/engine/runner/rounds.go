@@ -16,8 +16,8 @@ type Round struct {
 	// Keys name runs of the batch. A key with a later try replaces the earlier one.
 	Keys []results.Key
 	Jobs int
-	// Admit, if set, is called before each run starts, one call at a time. It may wait.
-	Admit func(context.Context)
+	// Admit, if set, is called before each run starts, one call at a time. It may wait. underWay counts the others.
+	Admit func(ctx context.Context, underWay func() int)
 	// Played may be nil. If it is set, the runs do not disturb each other: each run waits until the other starting runs
 	// are ready. When the last run has ended, the round calls Played, and then judges the runs.
 	Played func()
@@ -110,7 +110,7 @@ func (b Batch) round(ctx context.Context, dir string, runs []plannedRun, r Round
 	for i, p := range runs {
 		slots <- struct{}{}
 		if r.Admit != nil {
-			r.Admit(ctx)
+			r.Admit(ctx, func() int { return len(slots) - 1 })
 		}
 		if ctx.Err() != nil {
 			break

@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"go/types"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -78,9 +79,30 @@ func TestImportsPointDownwards(t *testing.T) {
 				t.Errorf("%s imports %s, but the checker may see only the history and the workloads", file, to)
 			case isIn(from, countsAndWords...) && slices.Contains(rawRun, to):
 				t.Errorf("%s imports %s, but may only count verdicts", file, to)
+			case isIn(from, versus) && slices.Contains(rawRun, to):
+				t.Errorf("%s imports %s, but only hammer runs and counts its search", file, to)
 			case isIn(from, versus) && isIn(to, "internal/commands/hammer"): // it is a mode of that command
 			case command != "" && command != to && !slices.Contains([]string{"", command}, commandOf(from)):
 				t.Errorf("%s imports %s, but may see only the root package of that command", file, to)
+			}
+		}
+	}
+}
+
+// The checker has the outcomes, and tally the cells. versus has its own only in its file format.
+func TestVersusDeclaresNoCellOrOutcome(t *testing.T) {
+	own := regexp.MustCompile(`(?i)cell|row|outcome|answer|state|verdict`)
+	for _, file := range filesEndingIn(t, ".go") {
+		if dir := path.Dir(file); strings.HasSuffix(file, "_test.go") || !isIn(dir, versus) || isIn(dir, versus+"/export") {
+			continue
+		}
+		parsed, err := parser.ParseFile(token.NewFileSet(), repo.Path(file), nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for n := range ast.Preorder(parsed) {
+			if spec, isType := n.(*ast.TypeSpec); isType && own.MatchString(spec.Name.Name) {
+				t.Errorf("%s declares the type %s", file, spec.Name.Name)
 			}
 		}
 	}

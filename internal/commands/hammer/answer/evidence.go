@@ -131,7 +131,7 @@ func (w witness) onTries(k *catalogue.Fault) string {
 			words += fmt.Sprintf(" %s no evidence: %s.", plural.Either(n, "trial gives", "trials give"), tries.Explain())
 		}
 	}
-	return joined(words, w.remark(w.lock, k).About)
+	return joined(words, onSearch(w.lock, k))
 }
 
 // decidingTry returns the try that gives a cell its words. For "held", that is one which looked for a second holder.

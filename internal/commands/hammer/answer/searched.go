@@ -2,18 +2,17 @@ package answer
 
 import (
 	"cmp"
-	"encoding/json"
-	"path"
+	"fmt"
 	"path/filepath"
 	"slices"
-	"time"
+	"strings"
 
+	"lockchaos/checker"
 	"lockchaos/checker/trial"
-	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/report/document"
-	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/plural"
 )
 
 // This file words counts that also have the trials of a search.
@@ -34,20 +33,10 @@ var (
 type Search struct {
 	Title   string
 	Columns []document.Column
-	// Others has the rows that the catalogue lacks, and Lines the further blocks of the table.
-	Others []*catalogue.Fault
-	Lines  [][]Line
-	Remark func(lock int, f *catalogue.Fault) Remark
+	// Lines has the further blocks of the table.
+	Lines [][]Line
 	// Before and After enclose the table. Appendix follows the evidence.
 	Before, After, Appendix []document.Block
-}
-
-// Remark is what a search knows of one cell besides its trial.
-type Remark struct {
-	// Note is a footnote, and About stands above the evidence.
-	Note, About string
-	// IsOpen is set if the search has no result. IsBug is set if its violation is not that of two holders.
-	IsOpen, IsBug bool
 }
 
 // Searched returns the answer of a search for each format. Its commands name the runs in dir, which may be "".
@@ -79,8 +68,10 @@ type searched struct{ scripted }
 func (t searched) blocks() (string, [][]line) {
 	of := func(l *tally.Lock, k *catalogue.Fault) cell { return t.cell(l, k).about(k) }
 	faults := t.kindLines(of)
-	for _, k := range t.search.Others {
-		faults = append(faults, t.line(1, k.Title, func(l *tally.Lock) cell { return of(l, k) }))
+	for _, c := range t.locks[0].Search().Cases {
+		if k := c.Fault; !slices.Contains(catalogue.All(), k) {
+			faults = append(faults, t.line(1, k.Title, func(l *tally.Lock) cell { return of(l, k) }))
+		}
 	}
 	return "", append([][]line{append(faults, t.unplanned(nil)...), t.service()}, t.search.Lines...)
 }
@@ -91,16 +82,17 @@ func isSearched(t tally.Trial) bool { return t.IsSearched }
 func (t searched) cell(l *tally.Lock, k *catalogue.Fault) cell {
 	c := t.faultCell(l, k)
 	shown := cmp.Or(c.kind, k)
-	trials, remark := l.Cell(shown), t.remark(l, shown)
+	trials, worst := l.Cell(shown), l.Search().Case(shown)
+	isOpen := func(m *catalogue.Fault) bool { return l.Search().Case(m) != nil && l.Search().Case(m).IsOpen() }
 	isUnmeasured := c.outcome == trial.Untested || c.outcome == trial.Held && trials.With(trial.Held)[0].IsSearched
 	switch broke := trials.With(trial.Broke); {
 	case len(broke) > 0 && broke[0].IsSearched && !shown.SharesRow(): // the conditions of a scripted trial do not apply
 		c.Notes = []string{broke[0].Condition}
-		if remark.IsBug {
+		if worst.Answer == checker.Broken {
 			c.Text = "bug"
 		}
 	case c.Tone == bad:
-	case slices.ContainsFunc(t.r.Moments(l, k), func(m *catalogue.Fault) bool { return t.remark(l, m).IsOpen }):
+	case slices.ContainsFunc(t.r.Moments(l, k), isOpen):
 		c = untestedCell
 	case isUnmeasured && len(trials.Where(isSearched)) > 0:
 		c.Text, c.Tone = "one holder", ""
@@ -108,87 +100,71 @@ func (t searched) cell(l *tally.Lock, k *catalogue.Fault) cell {
 			c.Notes = []string{"The outage is unknown: " + trials.Explain() + "."}
 		}
 	}
-	c.Notes = slices.DeleteFunc([]string{joined(append(c.Notes, remark.Note)...)}, func(note string) bool { return note == "" })
+	c.Notes = slices.DeleteFunc([]string{joined(append(c.Notes, remarksOn(worst)...)...)}, func(note string) bool { return note == "" })
 	return c
 }
 
-// remark is empty without a search.
-func (t table) remark(l *tally.Lock, k *catalogue.Fault) Remark {
-	if t.search == nil {
-		return Remark{}
-	}
-	return t.search.Remark(slices.Index(t.locks, l), k)
-}
-
-// Cell sums up some trials of one lock with one fault, for a program.
-type Cell struct {
-	// Work is the word for the work alone, such as "ok" or "down", and Tone its colour. It is "" if no trial shows the work.
-	Work   string        `json:"work,omitempty"`
-	Tone   document.Tone `json:"tone,omitempty"`
-	Outage time.Duration `json:"outage"`
-	// Outcome is the same as Work, for a program.
-	Outcome trial.Outcome `json:"outcome,omitempty"`
-	// Cause is set if a trial had two holders. Lease is set if that needed a longer one than the user's.
-	Cause     string        `json:"cause,omitempty"`
-	Lease     time.Duration `json:"lease,omitempty"`
-	Condition string        `json:"condition,omitempty"`
-	// Run is the folder of the trial that decides the cell. Evidence shows its two holders.
-	Run      string            `json:"run,omitempty"`
-	Evidence *evidence.Exhibit `json:"evidence,omitempty"`
-}
-
-// UnmarshalJSON reads a saved cell. Up to 0.11.0, it had only the word and the colour of its outcome.
-func (c *Cell) UnmarshalJSON(text []byte) error {
-	type fields Cell
-	err := json.Unmarshal(text, (*fields)(c))
-	if c.Outcome == "" && c.Work != "" {
-		byWord := map[string]trial.Outcome{string(trial.Down): trial.Down, string(trial.Stuck): trial.Stuck}
-		c.Outcome = cmp.Or(byWord[c.Work], map[document.Tone]trial.Outcome{good: trial.Held, "": trial.Back}[c.Tone])
-	}
-	return err
-}
-
-// CellOf returns nil if a lock has no trial of a fault. dir is the folder of the result.
-func CellOf(r *tally.Result, l *tally.Lock, k *catalogue.Fault, dir string) *Cell {
-	trials := l.Cell(k)
-	if len(trials) == 0 {
+// remarksOn says what the search of a case has assumed. c may be nil.
+func remarksOn(c *tally.WorstCase) (notes []string) {
+	switch {
+	case c == nil:
 		return nil
+	case c.Skip != nil:
+		notes = append(notes, sentence(c.Skip.Why))
+	case c.Answer == checker.Broken, c.Answer == checker.NeverGranted && !c.Failed():
+		notes = append(notes, sentence(c.Story))
+	case c.Held() && c.HoldsIf != "":
+		notes = append(notes, "Mutual exclusion holds only if "+c.HoldsIf+".")
+	case c.Known != nil:
+		notes = append(notes, fmt.Sprintf("A known bug of the client, %s: %s.", c.Known.Name, c.Known.Summary))
 	}
-	outcome := trials.Worst()
-	c := &Cell{Outage: trials.WithWork(trials.WorstWork()).Longest(), Run: path.Join(dir, decidingTry(trials).Run)}
-	if x := l.Example(k.Name); outcome == trial.Broke && x != nil {
-		c.Cause, c.Run, c.Evidence = x.Cause, path.Join(dir, x.Run), &x.Exhibit
-		leases := map[*catalogue.Fault]time.Duration{catalogue.LaggingCrash: r.Settings.LaggingTTL, catalogue.ReturningMaster: r.Settings.ReturningTTL}
-		if leases[k] > r.Settings.TTL {
-			c.Lease = leases[k]
-		}
+	if c.Assumed != nil {
+		notes = append(notes, "We assumed these settings, because you gave no value: "+strings.Join(c.Assumed, ", ")+".")
 	}
-	if outcome == trial.Broke {
-		outcome = trials.WorstWork()
+	if c.Assumed != nil && c.Fault == catalogue.Evict {
+		notes = append(notes, "Managed services have a memory limit and evict keys, unlike a Redis with default settings.")
 	}
-	if outcome == trial.Untested {
-		return c
-	}
-	shown := tableOf(r).outcomeCell(outcome, trials.WithWork(outcome))
-	c.Work, c.Tone, c.Outcome = shown.Text, shown.Tone, outcome
-	if outcome == trial.Back && !l.HasOwnTimeouts {
-		c.Work = "recovers"
-	}
-	return c
+	return notes
 }
 
-// IsMeasured reports whether a trial shows the work. c may be nil.
-func (c *Cell) IsMeasured() bool { return c != nil && c.Work != "" }
-
-// OutageWords names the outage of a measured cell in a sentence.
-func (c *Cell) OutageWords() string {
-	switch c.Outcome {
-	case trial.Held:
-		return "no outage"
-	case trial.Down:
-		return "an outage until the repair"
-	case trial.Stuck:
-		return "an outage that outlasts the repair"
+// sentence gives a clause its capital and its full stop.
+func sentence(clause string) string {
+	if !strings.HasPrefix(clause, "chaos ") {
+		clause = capital(clause)
 	}
-	return "an outage of " + duration.Seconds(c.Outage)
+	return strings.TrimSuffix(clause, ".") + "."
+}
+
+// leastMoments is the number of runs with which two rates that differ by a factor of two are usually told apart.
+const leastMoments = 200
+
+// onSearch says how far a fault was searched, or returns "".
+func onSearch(l *tally.Lock, k *catalogue.Fault) string {
+	if l.Search() == nil || l.Search().Case(k) == nil {
+		return ""
+	}
+	var all []string
+	c := l.Search().Case(k)
+	if s := c.Ways; s.Simulated+s.Real > 0 {
+		all = append(all, fmt.Sprintf("The search simulated %s of this fault, and checked %d in full. A search stops at the first violation of mutual exclusion.", plural.Count(s.Simulated, "case"), s.Real))
+	}
+	if c.Ways.Way != "" {
+		all = append(all, "In that case, "+c.Ways.Way+".")
+	}
+	if c.Cause != "" {
+		all = append(all, "The cause is "+c.Cause+".")
+	}
+	if r := c.Rate; r != nil && l.Search().Moments >= leastMoments {
+		all = append(all, fmt.Sprintf("Injected at a random moment, the fault violated mutual exclusion in %d of %d simulated runs (95 %% interval: %.1f to %.1f %%).", r.N, r.Of, 100*r.Low, 100*r.High))
+	}
+	return joined(all...)
+}
+
+// Work returns the word for what some measured trials of a lock did to the work, such as "ok" or "down".
+func Work(l *tally.Lock, trials tally.Cell) Entry {
+	c := table{}.outcomeCell(trials.WorstWork(), trials.WithWork(trials.WorstWork()))
+	if trials.WorstWork() == trial.Back && !l.HasOwnTimeouts {
+		c.Text = "recovers"
+	}
+	return c
 }

@@ -142,6 +142,8 @@ type Row struct {
 	Remedies map[string]*Remedy `json:"mends,omitempty"`
 	// Evidence shows each cause and bug among random faults. Only the first row of a lock has it.
 	Evidence []*Evidence `json:"evidence,omitempty"`
+	// Search is nil unless the faults were searched. versus.json has it beside the counts.
+	Search *Search `json:"-"`
 }
 
 // Setup describes a lock before its runs.

@@ -27,7 +27,7 @@ type Trial struct {
 	// Condition is a sentence that says what a trial needed besides its fault to break the lock, or "". With LockLost, it
 	// says why there was no second holder.
 	Condition string `json:"condition,omitempty"`
-	// IsSearched is set for a run that has confirmed a search of versus.
+	// IsSearched is set for a run that has confirmed a search.
 	IsSearched bool `json:"searched,omitempty"`
 }
 

@@ -3,13 +3,14 @@ package answer
 import (
 	"slices"
 
-	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/remedy"
 )
 
 // advice says how to protect the data. It is "" if no lock has failed, as after an early interrupt. It ranks no lock:
 // the table does not know how often each fault happens.
-func advice(t *result.Table) string {
+func advice(t *export.File) string {
 	if !slices.ContainsFunc(t.Locks, hasFailed) {
 		return ""
 	}
@@ -17,21 +18,21 @@ func advice(t *result.Table) string {
 }
 
 // conclusion has the advice, after the condition of each recovery time if the user's servers differ from ours.
-func conclusion(t *result.Table) []string {
-	return append(byLock(t.Locks, func(l *result.Lock) string { return l.Group().Warning() }), sentences(advice(t))...)
+func conclusion(t *export.File) []string {
+	return append(byLock(t.Locks, func(l *export.Lock) string { return l.Group().Warning() }), sentences(advice(t))...)
 }
 
-func hasFailed(l *result.Lock) bool { return l.Has((*result.Cell).Failed) }
+func hasFailed(l *export.Lock) bool { return l.Has((*tally.WorstCase).Failed) }
 
-func failsPlainly(c *result.Cell) bool { return c.Failed() && c.Search.Only == nil }
+func failsPlainly(c *tally.WorstCase) bool { return c != nil && c.Failed() && c.Ways.Only == nil }
 
-func dangerAdvice(t *result.Table) string {
+func dangerAdvice(t *export.File) string {
 	const start = "If a violation of mutual exclusion would damage your data, "
 	if failed := where(t.Locks, hasFailed); len(failed) < len(t.Locks) {
 		return start + "do not rely on a lock: " + labels(failed) + " failed here."
 	}
 	for _, c := range t.Locks[0].PlainestFirst() {
-		if len(where(c.Row.Cells, failsPlainly)) == len(t.Locks) {
+		if !slices.ContainsFunc(t.Locks, func(l *export.Lock) bool { return !failsPlainly(l.Case(c.Fault)) }) {
 			return start + "a lock is not enough: every lock failed in the row " + rowName(c) + "."
 		}
 	}
@@ -40,30 +41,30 @@ func dangerAdvice(t *result.Table) string {
 
 // advisedGuard prefers a guard that needs no token, because most locks have none, and a lost counter makes a fence
 // refuse rightful holders.
-func advisedGuard(t *result.Table) (result.Guard, bool) {
+func advisedGuard(t *export.File) (tally.Guard, bool) {
 	for _, needsTokens := range []bool{false, true} {
-		for _, g := range t.GuardsByStrength()[1:] {
-			worked := anyProtection(t, g, func(p result.Protection) bool { return p.Runs != nil })
-			failed := anyProtection(t, g, func(p result.Protection) bool { return p.State == result.DataWrong })
+		for _, g := range byStrength(t.Guards)[1:] {
+			worked := anyProtection(t, g, func(p tally.Protection) bool { return p.Runs != nil })
+			failed := anyProtection(t, g, func(p tally.Protection) bool { return p.State == tally.DataWrong })
 			if g.Tokens == needsTokens && worked && !failed {
 				return g, true
 			}
 		}
 	}
-	return result.Guard{}, false
+	return tally.Guard{}, false
 }
 
-func anyProtection(t *result.Table, g result.Guard, fits func(result.Protection) bool) bool {
-	return slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return fits(t.Protection(l, g)) })
+func anyProtection(t *export.File, g tally.Guard, fits func(tally.Protection) bool) bool {
+	return slices.ContainsFunc(t.Locks, func(l *export.Lock) bool { return fits(l.Protection(g)) })
 }
 
-func guardAdvice(t *result.Table) string {
+func guardAdvice(t *export.File) string {
 	g, found := advisedGuard(t)
 	if !found {
 		return "No guard was shown to protect the data in these runs."
 	}
 	text := "Protect the data with " + guardName(t, g) + ", which kept the data correct"
-	if anyProtection(t, g, func(p result.Protection) bool { return p.State == result.DataOpen || p.State == result.DataUnproved }) {
+	if anyProtection(t, g, func(p tally.Protection) bool { return p.State == tally.DataOpen || p.State == tally.DataUnproved }) {
 		return text + " in every conclusive run." + remedy.LimitsOf(g.Name)
 	}
 	return text + " in every run." + remedy.LimitsOf(g.Name)

@@ -5,7 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/commands/versus/result"
+	"lockchaos/checker"
+	"lockchaos/internal/commands/hammer/search"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
@@ -14,17 +17,17 @@ import (
 
 func TestAdviceFollowsTheTable(t *testing.T) {
 	const redlock = 1
-	s := result.Defaults()
+	s := search.Defaults()
 	s.Workload = "payment"
 	base := answered(t, s, "no-fault dies hangs clock-jump paused", isPaused, "single", "redlock")
-	type change func(*result.Table)
-	answer := func(row string, column int, a result.Answer) change {
-		return func(table *result.Table) { table.Row(row).Cells[column].Answer = a }
+	type change func(*export.File)
+	answer := func(row string, column int, a checker.Exclusion) change {
+		return func(table *export.File) { at(table, row, column).Answer = a }
 	}
 	damage := func(guards ...int) change {
-		return func(table *result.Table) {
+		return func(table *export.File) {
 			for _, g := range guards {
-				table.Row("paused").Cells[redlock].Data[table.Guards[g].Name] = result.Data{Damage: 1}
+				at(table, "paused", redlock).Data[table.Guards[g].Name] = tally.Data{Damage: 1}
 			}
 		}
 	}
@@ -33,12 +36,12 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 		says, omits string
 	}{
 		"the guard of the workload":  {nil, `every lock failed in the row "the holder is paused". Protect the data with a unique key for the order`, "fence"},
-		"a lock has not failed":      {[]change{answer("paused", redlock, result.Unclear)}, "do not rely on a lock: single failed here", "every lock failed"},
-		"an undecided cell":          {[]change{answer("clock-jump", redlock, result.Unclear)}, "in every conclusive run", "in each run"},
+		"a lock has not failed":      {[]change{answer("paused", redlock, checker.Unclear)}, "do not rely on a lock: single failed here", "every lock failed"},
+		"an undecided cell":          {[]change{answer("clock-jump", redlock, checker.Unclear)}, "in every conclusive run", "in each run"},
 		"only a fence protects":      {[]change{damage(2, 3)}, "Protect the data with a fence on reads and writes", "unique key"},
 		"no guard protects the data": {[]change{damage(1, 2, 3)}, "No guard was shown", "Protect the data"},
 	} {
-		table := reloaded(t, base).Table
+		table := reloaded(t, base)
 		for _, change := range c.changes {
 			change(table)
 		}
@@ -50,33 +53,33 @@ func TestAdviceFollowsTheTable(t *testing.T) {
 }
 
 func TestAllChangesGetTheSameSettings(t *testing.T) {
-	s := result.Defaults()
+	s := search.Defaults()
 	s.TTL, s.Persistence, s.GivenDownAfter = 8*time.Second, "snapshots", s.DownAfter
 	a := answered(t, s, "paused", isPaused, "sentinel:stock")
 	a.World, a.Locks[0].Mended = scenario.Simulation, "sentinel:stock:wait=1"
-	if got := a.Call(result.Suite, a.Locks[0].Mended); !strings.HasSuffix(got, " versus --locks 'sentinel:stock:wait=1' --ttl 8s --persistence snapshots --down-after 1s --on sim") {
+	if got := call(a, a.Locks[0].Mended); !strings.HasSuffix(got, " versus --locks 'sentinel:stock:wait=1' --ttl 8s --persistence snapshots --down-after 1s --on sim") {
 		t.Error(got)
 	}
 }
 
 func TestCorrectedCellIsNotNewlyBroken(t *testing.T) {
 	made := func(method int, lock, rows string, fails bool) *results.Result {
-		a := answered(t, result.Defaults(), rows, func(*result.Cell) bool { return fails }, lock)
+		a := answered(t, search.Defaults(), rows, func(*tally.WorstCase) bool { return fails }, lock)
 		a.Method = method
-		if method < result.Method { // these releases saved this without the flag
+		if method < export.Method { // these releases saved this without the flag
 			a.Settings.Persistence = "everysec"
 		}
-		return Describe(reloaded(t, a).Table)
+		return Describe(reloaded(t, a))
 	}
 	const old, upgraded = "redis-py@5.0.0", "redis-py@6.0.0"
 	for name, c := range map[string]struct {
 		a, b *results.Result
 		code int
 	}{
-		"210ee345":                         {made(0, upgraded, "restarts", false), made(result.Method, upgraded, "restarts hangs", true), 0},
-		"35e96a05":                         {made(1, "single:appendonly=yes", "restarts", false), made(result.Method, "single:appendonly=yes", "restarts", true), 0},
-		"an earlier library":               {made(result.Method, old, "restarts", false), made(result.Method, upgraded, "restarts", true), 1},
-		"both, so either may be the cause": {made(1, old, "restarts", false), made(result.Method, upgraded, "restarts", true), 2},
+		"210ee345":                         {made(0, upgraded, "restarts", false), made(export.Method, upgraded, "restarts hangs", true), 0},
+		"35e96a05":                         {made(1, "single:appendonly=yes", "restarts", false), made(export.Method, "single:appendonly=yes", "restarts", true), 0},
+		"an earlier library":               {made(export.Method, old, "restarts", false), made(export.Method, upgraded, "restarts", true), 1},
+		"both, so either may be the cause": {made(1, old, "restarts", false), made(export.Method, upgraded, "restarts", true), 2},
 	} {
 		x := report.CompareChecks(c.a, c.b)
 		if x.ExitCode() != c.code || strings.Contains(x.Headline(), "NEWLY BROKEN") != (c.code == 1) {
@@ -86,11 +89,10 @@ func TestCorrectedCellIsNotNewlyBroken(t *testing.T) {
 }
 
 func TestEarlierTableLosesItsHarmfulLines(t *testing.T) {
-	a := answered(t, result.Defaults(), "dies restarts paused", func(c *result.Cell) bool { return c.Row.ID != "dies" }, "single:stock", "redlock")
+	a := answered(t, search.Defaults(), "dies restarts paused", func(c *tally.WorstCase) bool { return c.Fault.Stored() != "dies" }, "single:stock", "redlock")
 	a.Method, a.Edition, a.Conclusion = 1, 0, []string{"Take redlock"}
-	restarts := a.Row("restarts")
-	restarts.Cells[0].Remedy = &result.Remedy{Lines: []string{"a harmful line"}, Answer: result.OneHolder}
-	restarts.Cells[1].Search.Only = &result.Condition{Short: "8s", Words: "with a TTL of 8s"}
+	at(a, "restarts", 0).Remedy = &tally.Hardening{Lines: []string{"a harmful line"}, Answer: checker.OneHolder}
+	at(a, "restarts", 1).Ways.Only = &tally.Condition{Short: "8s", Words: "with a TTL of 8s"}
 	for format, text := range allFormats(t, reloaded(t, a)) {
 		for words, shown := range map[string]bool{"Take redlock": false, "a harmful line": false, "some of them did harm": true, "a lock is not enough": true, "Not seen with a TTL of 3s": true} {
 			if strings.Contains(text, words) != shown {
@@ -101,9 +103,9 @@ func TestEarlierTableLosesItsHarmfulLines(t *testing.T) {
 }
 
 func TestStepsOfAnEarlierEditionAreHidden(t *testing.T) {
-	a := answered(t, result.Defaults(), "restarts", func(*result.Cell) bool { return true }, "single:stock")
+	a := answered(t, search.Defaults(), "restarts", func(*tally.WorstCase) bool { return true }, "single:stock")
 	a.Edition = 0
-	a.Rows[0].Cells[0].Remedy = &result.Remedy{Answer: result.OneHolder, Safeguards: []remedy.Remedy{{Steps: []remedy.Step{{Words: "a harmful step"}}}}}
+	a.Locks[0].Cases[0].Remedy = &tally.Hardening{Answer: checker.OneHolder, Safeguards: []remedy.Remedy{{Steps: []remedy.Step{{Words: "a harmful step"}}}}}
 	for format, text := range allFormats(t, reloaded(t, a)) {
 		if strings.Contains(text, "a harmful step") || !strings.Contains(text, "Repeat the command to get safe steps") {
 			t.Errorf("%s: %s", format, text)
@@ -112,8 +114,8 @@ func TestStepsOfAnEarlierEditionAreHidden(t *testing.T) {
 }
 
 func TestUntestedAdviceIsMarked(t *testing.T) {
-	a := answered(t, result.Defaults(), "restarts", func(*result.Cell) bool { return true }, "single:stock")
-	a.Rows[0].Cells[0].Remedy = &result.Remedy{Answer: result.OneHolder, Safeguards: []remedy.Remedy{remedy.RestartDelay(0)}}
+	a := answered(t, search.Defaults(), "restarts", func(*tally.WorstCase) bool { return true }, "single:stock")
+	a.Locks[0].Cases[0].Remedy = &tally.Hardening{Answer: checker.OneHolder, Safeguards: []remedy.Remedy{remedy.RestartDelay(0)}}
 	for format, text := range allFormats(t, reloaded(t, a)) {
 		if !strings.Contains(text, "Not tested: In the official Docker image") {
 			t.Errorf("%s: %s", format, text)

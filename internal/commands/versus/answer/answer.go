@@ -1,56 +1,36 @@
-// Package answer words the result of a comparison, for a terminal, a page, Markdown and JSON. It judges nothing.
+// Package answer words the result of a comparison, for a terminal, a page, and Markdown. It adds the guards, the
+// speed and the steps to the table of hammer, and judges nothing.
 package answer
 
 import (
-	"encoding/json"
-	"io"
 	"slices"
-	"strings"
 
-	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/text/plural"
 )
 
-// Answer is a table with its words. Its JSON form is versus.json. All formats word the table anew, so the result of an
-// earlier release gets today's advice.
-type Answer struct {
-	*result.Table
-	// Conclusion has the advice, for programs. Only earlier releases have Tables.
-	Conclusion []string     `json:"conclusion"`
-	Tables     []savedTable `json:"tables,omitempty"`
-	// Notes and Interventions need more of the columns than the JSON has.
-	Notes         []string `json:"notes"`
-	Interventions []string `json:"interventions,omitempty"`
-	// Dir is the folder of the saved runs, or "".
-	Dir string `json:"-"`
-
-	appendix blocks // further tables
+// Conclude gives a file that has just run its words for programs. All other formats word the file anew, so the result of
+// an earlier release gets today's advice.
+func Conclude(t *export.File) {
+	t.Conclusion = append([]string{}, conclusion(t)...)
+	t.Notes, t.Interventions = slices.Concat(disagreements(t), limits(t)), interventions(t)
 }
 
-// Conclude fills the fields from a table that has just run.
-func (a *Answer) Conclude() {
-	t := a.Table
-	a.Conclusion = append([]string{}, conclusion(t)...)
-	a.Notes, a.Interventions = slices.Concat(disagreements(t), limits(t)), interventions(t)
-}
-
-// JSON writes all results. Times are in nanoseconds.
-func (a *Answer) JSON(w io.Writer) error {
-	e := json.NewEncoder(w)
-	e.SetIndent("", "  ")
-	return e.Encode(a)
+// cases returns those that were planned, by rows.
+func cases(t *export.File) (all []*tally.WorstCase) {
+	for i := range t.Locks[0].Cases {
+		for _, l := range t.Locks {
+			if l.Cases[i].Skip == nil {
+				all = append(all, l.Cases[i])
+			}
+		}
+	}
+	return all
 }
 
 // sentences leaves out the empty ones.
 func sentences(all ...string) []string { return where(all, func(s string) bool { return s != "" }) }
-
-// sentence gives a clause its capital and its full stop.
-func sentence(clause string) string {
-	if clause == "" || strings.HasPrefix(clause, "chaos ") {
-		return clause + "."
-	}
-	return strings.ToUpper(clause[:1]) + strings.TrimSuffix(clause[1:], ".") + "."
-}
 
 // where returns the items that fit, or nil.
 func where[T any](all []T, fits func(T) bool) (some []T) {
@@ -90,16 +70,16 @@ func grouped[T any](all []T, text func(T) string) (groups []group[T]) {
 	return groups
 }
 
-func labels(locks []*result.Lock) string {
-	return plural.List(each(locks, (*result.Lock).Label), "and")
+func labels(locks []*export.Lock) string {
+	return plural.List(each(locks, (*export.Lock).Label), "and")
 }
 
 // byLock gives each lock a text, and joins the locks with the same one.
-func byLock(locks []*result.Lock, text func(*result.Lock) string) []string {
-	return each(grouped(locks, text), func(g group[*result.Lock]) string { return labels(g.items) + ": " + g.text })
+func byLock(locks []*export.Lock, text func(*export.Lock) string) []string {
+	return each(grouped(locks, text), func(g group[*export.Lock]) string { return labels(g.items) + ": " + g.text })
 }
 
 // rowName names the row of a cell in a sentence.
-func rowName(c *result.Cell) string { return `"` + c.Row.Title + `"` }
+func rowName(c *tally.WorstCase) string { return `"` + c.Fault.Title + `"` }
 
-func rowNames(cells []*result.Cell) string { return plural.List(each(cells, rowName), "and") }
+func rowNames(cells []*tally.WorstCase) string { return plural.List(each(cells, rowName), "and") }

@@ -7,7 +7,8 @@ import (
 	"strings"
 
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/plural"
@@ -16,39 +17,39 @@ import (
 // This file says what ran, and what is missing.
 
 // heading says where and with which numbers the locks ran.
-func heading(t *result.Table) string {
+func heading(t *export.File) string {
 	s, where := t.Settings, "Real servers"
 	if t.World == scenario.Simulation {
 		where = "Simulated"
 	}
 	text := fmt.Sprintf("The worst case of each fault. %s: %s, %d workers, TTL %s, work %s", where, s.Workload, s.Hosts, s.TTL, s.Work)
-	if s.Persistence != "" && slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return l.Setup.Persistence == s.Persistence }) {
+	if s.Persistence != "" && slices.ContainsFunc(t.Locks, func(l *export.Lock) bool { return l.Setup.Persistence == s.Persistence }) {
 		text += ", persistence " + s.Persistence
 	}
-	if slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return l.Setup.DownAfter == s.DownAfter && !l.Elects() }) {
+	if slices.ContainsFunc(t.Locks, func(l *export.Lock) bool { return l.Setup.DownAfter == s.DownAfter && !elects(l) }) {
 		text += ", down-after " + s.DownAfter.String()
 	}
 	return text + ". Each holder checks its lease before it writes."
 }
 
-func title(t *result.Table) string {
-	heads := each(grouped(t.Locks, head), func(g group[*result.Lock]) string { return g.text })
+func title(t *export.File) string {
+	heads := each(grouped(t.Locks, head), func(g group[*export.Lock]) string { return g.text })
 	return "The worst case for " + plural.List(heads, "and")
 }
 
-func head(l *result.Lock) string { return cmp.Or(l.Head, l.Name) }
+func head(l *export.Lock) string { return cmp.Or(l.Head, l.Name) }
 
 // setups says what a reader must know to compare the columns: their servers and safeguards, and the user's settings.
-func setups(t *result.Table) []string {
-	all := byLock(t.Locks, func(l *result.Lock) string {
+func setups(t *export.File) []string {
+	all := byLock(t.Locks, func(l *export.Lock) string {
 		servers := strings.Join(sentences(l.Topology, l.Client), ", through ")
 		return strings.Join(sentences(servers, safeguards(l)), "; ")
 	})
-	return append(all, settingsTaken(where(t.Locks, (*result.Lock).IsUsers))...)
+	return append(all, settingsTaken(where(t.Locks, (*export.Lock).IsUsers))...)
 }
 
 // safeguards sums up the settings of one of our own columns.
-func safeguards(l *result.Lock) string {
+func safeguards(l *export.Lock) string {
 	switch {
 	case l.IsUsers():
 		return ""
@@ -61,7 +62,7 @@ func safeguards(l *result.Lock) string {
 }
 
 // settingsTaken names the settings of a user's Redis, and each other one that is no default of Redis or of the client.
-func settingsTaken(locks []*result.Lock) (all []string) {
+func settingsTaken(locks []*export.Lock) (all []string) {
 	for _, l := range locks {
 		all = append(all, l.SettingsTaken()...)
 	}
@@ -69,12 +70,12 @@ func settingsTaken(locks []*result.Lock) (all []string) {
 }
 
 // ourSettings is settingsTaken for the columns that setups only sums up.
-func ourSettings(t *result.Table) []string {
-	return settingsTaken(where(t.Locks, func(l *result.Lock) bool { return !l.IsUsers() }))
+func ourSettings(t *export.File) []string {
+	return settingsTaken(where(t.Locks, func(l *export.Lock) bool { return !l.IsUsers() }))
 }
 
 // warnings returns the limits that even the short answer must name.
-func warnings(t *result.Table) []string {
+func warnings(t *export.File) []string {
 	all := append(sentences(t.WhySimulated), t.Caveats...)
 	if t.WhyNoOutages != "" {
 		all = append(all, "No downtime was measured, because hammer refuses "+t.WhyNoOutages+".")
@@ -94,9 +95,9 @@ type Gap struct {
 }
 
 // Gaps lists the results that are missing although they were planned. A figure that a busy machine spoilt is none.
-func Gaps(t *result.Table) (all []Gap) {
+func Gaps(t *export.File) (all []Gap) {
 	unrun := 0
-	for c := range t.Cells() {
+	for _, c := range cases(t) {
 		if c.Doubt != "" {
 			all = append(all, Gap{cellName(c) + ": a run was inconclusive", clean.Line(c.Doubt, 2*width)})
 		} else if c.NotRun {
@@ -107,7 +108,7 @@ func Gaps(t *result.Table) (all []Gap) {
 		all = slices.Insert(all, 0, Gap{Words: fmt.Sprintf("the runs for %d cells of the table did not take place", unrun)})
 	}
 	if t.Unfinished != "" {
-		all = append(all, Gap{Words: "the search in the simulation did not finish", Reason: clean.Line(t.Unfinished, 2*width)})
+		all = append(all, Gap{Words: "the search did not finish", Reason: clean.Line(t.Unfinished, 2*width)})
 	}
 	for _, l := range t.Locks {
 		if l.Cost.Error != "" {
@@ -117,4 +118,4 @@ func Gaps(t *result.Table) (all []Gap) {
 	return all
 }
 
-func cellName(c *result.Cell) string { return c.Column.Label() + ", " + c.Row.Title }
+func cellName(c *tally.WorstCase) string { return c.Lock.Label() + ", " + c.Fault.Title }

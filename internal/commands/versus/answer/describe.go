@@ -5,17 +5,20 @@ import (
 	"fmt"
 	"strings"
 
+	"lockchaos/checker"
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/commands/hammer/search"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/results"
 )
 
 // Describe returns the comparison in the shape of all results. It has a check for each cell, and for each guard
 // on each lock. A lock that fails is Known: a comparison expects nothing.
-func Describe(t *result.Table) *results.Result {
+func Describe(t *export.File) *results.Result {
 	r := &results.Result{
-		Kind: results.KindVersus, World: t.World, Started: t.Started, Complete: true, Page: result.Suite + ".html",
+		Kind: results.KindVersus, World: t.World, Started: t.Started, Complete: true, Page: export.Suite + ".html",
 		Decision: strings.Join(conclusion(t), " "), Method: t.Method,
 	}
 	var columns []*column.Column
@@ -36,19 +39,19 @@ func Describe(t *result.Table) *results.Result {
 	return r
 }
 
-func checks(t *result.Table, l *result.Lock, name string) (all []results.Check) {
-	for _, c := range l.Cells {
+func checks(t *export.File, l *export.Lock, name string) (all []results.Check) {
+	for _, c := range l.Cases {
 		if c.Skip == nil {
 			check := checkOf(c)
-			check.Name = name + ": one holder, " + result.LastingID(c.Row.ID)
+			check.Name = name + ": one holder, " + search.LastingID(c.Fault.Stored())
 			all = append(all, check)
 		}
 	}
 	for _, g := range t.Guards {
 		check := results.Check{Name: name + ": the data is right, guard " + g.Name, Status: results.Passed}
-		switch p := t.Protection(l, g); {
-		case p.State == result.DataWrong:
-			check.Status, check.Words, check.Run = results.Known, "wrong data, for example in the row "+rowName(p.Cell), result.Run(p.Cell.Data[g.Name].Page)
+		switch p := l.Protection(g); {
+		case p.State == tally.DataWrong:
+			check.Status, check.Words, check.Run = results.Known, "wrong data, for example in the row "+rowName(p.Case), tally.RunOf(p.Case.Data[g.Name].Page)
 		case !p.IsRight(): // the cells have the gaps
 			continue
 		}
@@ -64,18 +67,18 @@ func checks(t *result.Table, l *result.Lock, name string) (all []results.Check) 
 	return all
 }
 
-func checkOf(c *result.Cell) results.Check {
+func checkOf(c *tally.WorstCase) results.Check {
 	switch {
-	case c.Answer.Failed(), c.State() == result.NoGrant:
+	case c.Answer.Failed(), c.Answer == checker.NeverGranted && !c.Failed():
 		what := cmp.Or(c.Cause, strings.ReplaceAll(string(c.Answer), "-", " "))
-		if only := c.Search.Only; only != nil {
+		if only := c.Ways.Only; only != nil {
 			what += ", seen " + only.Words
 		}
-		return results.Check{Status: results.Known, Words: what + ": " + c.Story, Run: result.Run(c.Page)}
+		return results.Check{Status: results.Known, Words: what + ": " + c.Story, Run: tally.RunOf(c.Page)}
 	case c.Failed():
 		return results.Check{Status: results.Known, Words: "the lock failed only in the simulation"}
 	case !c.Held():
-		return results.Check{Status: results.Unanswered, Words: strings.Join(c.Doubts, "; "), Run: result.Run(c.Page)}
+		return results.Check{Status: results.Unanswered, Words: strings.Join(c.Doubts, "; "), Run: tally.RunOf(c.Page)}
 	}
 	return results.Check{Status: results.Passed}
 }

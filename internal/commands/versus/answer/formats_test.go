@@ -9,9 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/checker"
 	"lockchaos/checker/trial"
-	"lockchaos/internal/commands/hammer"
-	"lockchaos/internal/commands/versus/result"
+	"lockchaos/internal/commands/hammer/search"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/runner"
@@ -21,27 +23,26 @@ import (
 )
 
 // mixed has each kind of cell. nats was not run, as after an interrupt.
-func mixed(t *testing.T) *Answer {
-	fails := func(c *result.Cell) bool { return isPaused(c) || c.Row.ID == "restarts-empty" && c.Column.Stock }
-	a := answered(t, result.Defaults(), "dies restarts-empty evicts paused", fails, "single", "single:hardened", "redlock", "nats")
-	a.Row("restarts-empty").Cells[2].Search.Only = result.When(result.Race, "in a race").And(result.When(result.SlowDisk, "with a slow disk"))
-	for _, c := range where(a.Locks[3].Cells, func(c *result.Cell) bool { return c.Skip == nil }) {
-		c.Answer, c.Doubts, c.NotRun = result.Unclear, []string{"it never began"}, true
+func mixed(t *testing.T) *export.File {
+	fails := func(c *tally.WorstCase) bool {
+		return isPaused(c) || c.Fault.Stored() == "restarts-empty" && c.Lock.Stock
+	}
+	a := answered(t, search.Defaults(), "dies restarts-empty evicts paused", fails, "single", "single:hardened", "redlock", "nats")
+	at(a, "restarts-empty", 2).Ways.Only = tally.When(tally.Race, "in a race").And(tally.When(tally.SlowDisk, "with a slow disk"))
+	for _, c := range where(a.Locks[3].Cases, func(c *tally.WorstCase) bool { return c.Skip == nil }) {
+		c.Answer, c.Doubts, c.NotRun = checker.Unclear, []string{"it never began"}, true
 		c.Data = nil
 	}
-	a.Count(func(lock int, _ *result.Lock) {
-		if outcome := []trial.Outcome{trial.Down, "", trial.Held, ""}[lock]; outcome != "" {
-			a.Trials.Add(lock, catalogue.Crash, hammer.Cell{Outcome: outcome}, false)
-		}
-	})
+	count(a, oneTrial(catalogue.Crash, trial.Down, ""), tally.Counts{}, oneTrial(catalogue.Crash, trial.Held, ""))
 	loop := func(median time.Duration) []runner.Loop {
 		return slices.Repeat([]runner.Loop{{Median: median, P99: 2 * median, Rate: 1 / median.Seconds()}}, 4)
 	}
-	a.Locks[0].Cost = result.Cost{Loops: loop(time.Millisecond)}
-	a.Locks[1].Cost = result.Cost{Busy: true}
-	a.Locks[2].Cost = result.Cost{Loops: loop(2 * time.Millisecond), TokenLoops: loop(5 * time.Millisecond)}
-	a.Locks[3].Cost = result.Cost{Error: "dial tcp: <script>"}
-	a.Conclude()
+	a.Locks[0].Cost = export.Cost{Loops: loop(time.Millisecond), Turns: [][]runner.Loop{loop(time.Millisecond)}}
+	a.Locks[1].Cost = export.Cost{Busy: true}
+	a.Locks[2].Cost = export.Cost{Loops: loop(2 * time.Millisecond), TokenLoops: loop(5 * time.Millisecond)}
+	a.Locks[2].Cost.Turns, a.Locks[2].Cost.TokenTurns = [][]runner.Loop{loop(2 * time.Millisecond)}, [][]runner.Loop{loop(5 * time.Millisecond)}
+	a.Locks[3].Cost = export.Cost{Error: "dial tcp: <script>"}
+	Conclude(a)
 	return a
 }
 
@@ -62,7 +63,7 @@ func TestFormatsAgree(t *testing.T) {
 				t.Fatalf("the %s lacks %q at its place", format, words)
 			}
 		}
-		for _, words := range []string{a.Row("restarts-empty").Title, "two holders", "one holder", "two holders", "Cost", "Seen in a race, and with a slow disk.", advice(a.Table)} {
+		for _, words := range []string{catalogue.Restart.Title, "two holders", "one holder", "two holders", "Cost", "Seen in a race, and with a slow disk.", advice(a)} {
 			next(words)
 		}
 	}
@@ -71,7 +72,7 @@ func TestFormatsAgree(t *testing.T) {
 // Only work that goes on is green, and only a scripted trial measures that.
 func TestOneHolderIsNotGreen(t *testing.T) {
 	var green []string
-	for _, b := range mixed(t).document().Blocks {
+	for _, b := range documentOf(mixed(t), "").Blocks {
 		if grid, isTable := b.(document.Table); isTable {
 			for _, r := range grid.Groups[0] {
 				for i, c := range r.Cells {
@@ -88,28 +89,28 @@ func TestOneHolderIsNotGreen(t *testing.T) {
 }
 
 func TestCellShowsTheWorstOfAllTrials(t *testing.T) {
-	broke := hammer.Cell{Cause: "state-loss", Outcome: trial.Held, Run: "outages/t1", Evidence: &hammer.Exhibit{Story: "a story"}}
+	ok := func(work trial.Outcome) tally.Counts { return oneTrial(catalogue.Flush, work, "") }
+	broke := func() tally.Counts { return oneTrial(catalogue.Flush, trial.Held, "state-loss") }
 	for name, c := range map[string]struct {
-		searched result.Answer
-		scripted hammer.Cell
+		searched checker.Exclusion
+		scripted tally.Counts
 		word     string
-		answer   result.Answer
+		answer   checker.Exclusion
 	}{
-		"both hold":               {result.OneHolder, hammer.Cell{Outcome: trial.Back}, "recovers", result.OneHolder},
-		"only the search breaks":  {result.TwoHolders, hammer.Cell{Outcome: trial.Held}, "two holders *", result.TwoHolders},
-		"only the script breaks":  {result.OneHolder, broke, "two holders", result.TwoHolders},
-		"a script needs no race":  {result.TwoHolders, broke, "two holders", result.TwoHolders},
-		"the search has no proof": {result.Unclear, hammer.Cell{Outcome: trial.Held}, "untested", result.Unclear},
-		"another violation":       {result.Broken, hammer.Cell{Outcome: trial.Held}, "bug *", result.Broken},
+		"both hold":               {checker.OneHolder, ok(trial.Back), "recovers", checker.OneHolder},
+		"only the search breaks":  {checker.TwoHolders, ok(trial.Held), "two holders *", checker.TwoHolders},
+		"only the script breaks":  {checker.OneHolder, broke(), "two holders", checker.TwoHolders},
+		"a script needs no race":  {checker.TwoHolders, broke(), "two holders", checker.TwoHolders},
+		"the search has no proof": {checker.Unclear, ok(trial.Held), "untested", checker.Unclear},
+		"another violation":       {checker.Broken, ok(trial.Held), "bug *", checker.Broken},
 	} {
-		a := answered(t, result.Defaults(), "flushed", isPaused, "redlock")
-		cell := a.Rows[0].Cells[0]
-		cell.Answer, cell.Hammer, cell.Story = c.searched, &c.scripted, "a story"
+		a := answered(t, search.Defaults(), "flushed", isPaused, "redlock")
+		cell := a.Locks[0].Cases[0]
+		cell.Answer, cell.Story = c.searched, "a story"
 		if c.searched.Failed() {
-			cell.Search.Only = result.When(result.Race, "in a race")
+			cell.Ways.Only = tally.When(tally.Race, "in a race")
 		}
-		a.Count(func(lock int, _ *result.Lock) { a.Trials.Add(lock, catalogue.Flush, c.scripted, false) })
-		a.Export()
+		count(a, c.scripted)
 		if text := allFormats(t, reloaded(t, a))["terminal"]; !strings.Contains(text, "the cache "+c.word+" Updates") || cell.Answer != c.answer {
 			t.Errorf("%s: %s in %s", name, cell.Answer, text)
 		}
@@ -117,11 +118,11 @@ func TestCellShowsTheWorstOfAllTrials(t *testing.T) {
 }
 
 func TestUsersTextStaysText(t *testing.T) {
-	a := answered(t, result.Defaults(), "paused", isPaused, "single")
+	a := answered(t, search.Defaults(), "paused", isPaused, "single")
 	const text = "<script>\x1b"
 	l := a.Locks[0]
 	a.Command, l.Head, l.Variant = text, text, text
-	l.Cells[0].Remedy = &result.Remedy{Answer: result.OneHolder, Safeguards: []remedy.Remedy{{Title: text, Price: text + "`", Steps: []remedy.Step{{Words: text}}}}}
+	l.Cases[0].Remedy = &tally.Hardening{Answer: checker.OneHolder, Safeguards: []remedy.Remedy{{Title: text, Price: text + "`", Steps: []remedy.Step{{Words: text}}}}}
 	if all := written(t, a, "html") + written(t, a, "markdown"); strings.Contains(strings.ReplaceAll(all, `\<`, ""), "<script>") {
 		t.Error(all)
 	}
@@ -131,10 +132,10 @@ func TestUsersTextStaysText(t *testing.T) {
 }
 
 func TestFewSeedsShowNoRate(t *testing.T) {
-	a := answered(t, result.Defaults(), "paused", isPaused, "single")
-	a.Rows[0].Cells[0].Rate = new(stats.NewRate(1, 1))
-	for seeds, shown := range map[int]bool{20: false, leastSeeds: true} {
-		a.Settings.Seeds = seeds
+	a := answered(t, search.Defaults(), "paused", isPaused, "single")
+	a.Locks[0].Cases[0].Rate = new(stats.NewRate(1, 1))
+	for seeds, shown := range map[int]bool{20: false, 200: true} {
+		a.Locks[0].Moments = seeds
 		if strings.Contains(written(t, a, "html"), "Injected at a random moment") != shown {
 			t.Errorf("%d seeds: a rate is shown: %v", seeds, !shown)
 		}
@@ -142,27 +143,27 @@ func TestFewSeedsShowNoRate(t *testing.T) {
 }
 
 func TestOtherTimesAreACondition(t *testing.T) {
-	a := answered(t, result.Defaults(), "dies-unreplicated paused", func(*result.Cell) bool { return true }, "sentinel:stock")
-	c := a.Row("dies-unreplicated").Cells[0]
-	c.Search.Only, c.Remedy = result.When(result.OtherTimes, "with a TTL of 44s"), &result.Remedy{Answer: result.Unclear}
+	a := answered(t, search.Defaults(), "dies-unreplicated paused", func(*tally.WorstCase) bool { return true }, "sentinel:stock")
+	c := at(a, "dies-unreplicated", 0)
+	c.Ways.Only, c.Remedy = tally.When(tally.OtherTimes, "with a TTL of 44s"), &tally.Hardening{Answer: checker.Unclear}
 	for format, text := range allFormats(t, a) {
 		if !strings.Contains(text, "With a TTL of 3s, the lock failed in 1 of 2 tests") || !strings.Contains(text, "* Seen with a TTL of 44s. Not seen with a TTL of 3s.") {
 			t.Errorf("%s: %s", format, text)
 		}
 	}
 	c.Rate = new(stats.NewRate(1, 1)) // a random moment has the user's TTL
-	a.Count(nil)
+	count(a)
 	if text := terminal(t, a, false); strings.Contains(text, "Not seen") {
 		t.Error(text)
 	}
 }
 
 func TestStrongerRemedyReplacesTheWeaker(t *testing.T) {
-	a := answered(t, result.Defaults(), "hangs split", func(*result.Cell) bool { return true }, "sentinel:stock")
+	a := answered(t, search.Defaults(), "hangs split", func(*tally.WorstCase) bool { return true }, "sentinel:stock")
 	for i, n := range []int{2, 1} {
 		r := remedy.Wait(n, 2)
 		r.Rank = n
-		a.Rows[i].Cells[0].Remedy = &result.Remedy{Answer: result.OneHolder, Safeguards: []remedy.Remedy{remedy.NoEviction(), r}}
+		a.Locks[0].Cases[i].Remedy = &tally.Hardening{Answer: checker.OneHolder, Safeguards: []remedy.Remedy{remedy.NoEviction(), r}}
 	}
 	want := regexp.MustCompile(`B. Wait until 1 .* C. Wait until 2 of 2 replicas have the lock - Fixes: a server hangs, together with A - Replaces: B`)
 	if text := allFormats(t, a)["terminal"]; !want.MatchString(text) {

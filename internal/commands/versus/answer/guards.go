@@ -3,9 +3,11 @@ package answer
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
-	"lockchaos/internal/commands/hammer"
-	"lockchaos/internal/commands/versus/result"
+	table "lockchaos/internal/commands/hammer/answer"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/plural"
 	"lockchaos/workloads"
@@ -15,50 +17,58 @@ import (
 // This file has the lines of the table on the guards.
 
 // further has the lines that follow those of the faults.
-type further struct{ *result.Table }
+type further struct{ *export.File }
 
-func (t further) line(label string, of func(*result.Lock) hammer.Entry) hammer.Line {
-	line := hammer.Line{Depth: 1, Label: label}
+func (t further) line(label string, of func(*export.Lock) table.Entry) table.Line {
+	line := table.Line{Depth: 1, Label: label}
 	for _, l := range t.Locks {
 		line.Cells = append(line.Cells, of(l))
 	}
 	return line
 }
 
-func noted(e hammer.Entry, note string) hammer.Entry {
+func noted(e table.Entry, note string) table.Entry {
 	e.Notes = append(e.Notes, note)
 	return e
 }
 
-// guards counts the damage in the runs that broke each lock, repeated with each guard.
-func (t further) guards() []hammer.Line {
-	all := []hammer.Line{{Label: "Wrong writes in these cases"}}
-	if t.Settings.Workload == workloads.Default().Name {
-		all[0].Label = "Updates lost in these cases"
-	}
-	for _, g := range t.GuardsByStrength() {
-		noun := cmp.Or(formOf(t.Table, g).ShortNoun, guardName(t.Table, g))
-		all = append(all, t.line("with "+noun, func(l *result.Lock) hammer.Entry { return t.damage(l, g) }))
+// byStrength puts the weak guard after the lock alone. In the JSON it is the last, so that the others keep their positions.
+func byStrength(all []tally.Guard) []tally.Guard {
+	if n := len(all) - 1; n > 0 && all[n].Weak {
+		return slices.Concat(all[:1], all[n:], all[1:n])
 	}
 	return all
 }
 
-func (t further) damage(l *result.Lock, g result.Guard) hammer.Entry {
-	p, cell := t.Protection(l, g), hammer.Entry{Text: "0", Tone: document.Good}
+// guards counts the damage in the runs that broke each lock, repeated with each guard.
+func (t further) guards() []table.Line {
+	all := []table.Line{{Label: "Wrong writes in these cases"}}
+	if t.Settings.Workload == workloads.Default().Name {
+		all[0].Label = "Updates lost in these cases"
+	}
+	for _, g := range byStrength(t.Guards) {
+		noun := cmp.Or(formOf(t.File, g).ShortNoun, guardName(t.File, g))
+		all = append(all, t.line("with "+noun, func(l *export.Lock) table.Entry { return t.damage(l, g) }))
+	}
+	return all
+}
+
+func (t further) damage(l *export.Lock, g tally.Guard) table.Entry {
+	p, cell := l.Protection(g), table.Entry{Text: "0", Tone: document.Good}
 	switch p.State {
-	case result.DataOpen, result.DataUnproved:
-		return hammer.Untested
-	case result.NoToken:
-		return noted(hammer.NotApplicable, "This lock gives no fencing token.")
-	case result.NotNeeded:
-		return hammer.NotApplicable
-	case result.DataWrong:
-		sum, runs := 0, where(l.Cells, func(c *result.Cell) bool { return c.Failed() && c.Has(g) })
+	case tally.DataOpen, tally.DataUnproved:
+		return table.Untested
+	case tally.NoToken:
+		return noted(table.NotApplicable, "This lock gives no fencing token.")
+	case tally.NotNeeded:
+		return table.NotApplicable
+	case tally.DataWrong:
+		sum, runs := 0, where(l.Cases, func(c *tally.WorstCase) bool { _, ran := c.Data[g.Name]; return c.Failed() && ran })
 		for _, c := range runs {
 			sum += c.Data[g.Name].Damage
 		}
-		return hammer.Entry{Text: fmt.Sprintf("%d in %s", sum, plural.Count(len(runs), "run")), Tone: document.Bad}
-	case result.RightIfTried:
+		return table.Entry{Text: fmt.Sprintf("%d in %s", sum, plural.Count(len(runs), "run")), Tone: document.Bad}
+	case tally.RightIfTried:
 		cell = noted(cell, "Some faults were not tested with this guard.")
 	}
 	if p.Refusing != nil {
@@ -69,10 +79,10 @@ func (t further) damage(l *result.Lock, g result.Guard) hammer.Entry {
 }
 
 // guardName prefers the name that the workload has today, such as "a unique key for the order".
-func guardName(t *result.Table, g result.Guard) string { return cmp.Or(formOf(t, g).Noun, g.Words) }
+func guardName(t *export.File, g tally.Guard) string { return cmp.Or(formOf(t, g).Noun, g.Words) }
 
 // formOf returns the zero value for an unknown workload or guard.
-func formOf(t *result.Table, g result.Guard) workload.Form {
+func formOf(t *export.File, g tally.Guard) workload.Form {
 	w, _ := workloads.Find(t.Settings.Workload)
 	f, _ := w.Form(g.Name)
 	return f

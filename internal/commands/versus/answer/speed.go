@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
-	"lockchaos/internal/commands/hammer"
-	"lockchaos/internal/commands/versus/result"
+	table "lockchaos/internal/commands/hammer/answer"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 )
@@ -50,39 +50,39 @@ func rounded(value float64, digits int) string {
 	return strconv.FormatFloat(near, 'f', decimals, 64)
 }
 
-// The indexes of result.Loops: one client, several, and one with an added round trip.
+// The indexes of export.Loops: one client, several, and one with an added round trip.
 const nearLoop, busyLoop, distantLoop = 0, 1, 2
 
 // speed has the machines of each lock, and on real servers its times without faults.
-func (t further) speed() []hammer.Line {
-	all := []hammer.Line{{Label: "Cost"}, t.line("machines", func(l *result.Lock) hammer.Entry {
-		if l.Machines == 0 { // earlier releases did not count them
-			return hammer.Entry{Text: "not known"}
+func (t further) speed() []table.Line {
+	all := []table.Line{{Label: "Cost"}, t.line("machines", func(l *export.Lock) table.Entry {
+		if l.Machines == 0 {
+			return table.Entry{Text: "not known"}
 		}
-		return hammer.Entry{Text: fmt.Sprint(l.Machines)}
+		return table.Entry{Text: fmt.Sprint(l.Machines)}
 	})}
 	if t.World == scenario.Simulation {
 		return all
 	}
 	all = append(all, t.figures("an acquire on one machine", nearMedian, false, nearLoop), t.figures("an acquire, 2 ms round trip", median, false, distantLoop))
-	if slices.ContainsFunc(t.Locks, func(l *result.Lock) bool { return l.AddedToken }) {
+	if slices.ContainsFunc(t.Locks, func(l *export.Lock) bool { return l.AddedToken }) {
 		all = append(all, t.figures("the same with a token", median, true, distantLoop))
 	}
-	return append(all, t.figures(fmt.Sprintf("grants a second, %d workers", result.Contenders), rate, false, busyLoop))
+	return append(all, t.figures(fmt.Sprintf("grants a second, %d workers", export.Contenders), rate, false, busyLoop))
 }
 
-func (t further) figures(label string, f figure, withToken bool, loop int) hammer.Line {
-	return t.line(label, func(l *result.Lock) hammer.Entry {
+func (t further) figures(label string, f figure, withToken bool, loop int) table.Line {
+	return t.line(label, func(l *export.Lock) table.Entry {
 		measured := l.Cost.Measured(withToken)
 		lacksLoop := func(turn []runner.Loop) bool { return loop >= len(turn) }
 		switch {
 		case withToken && !l.AddedToken:
-			return hammer.NotApplicable
+			return table.NotApplicable
 		case len(measured) > 0 && !slices.ContainsFunc(measured, lacksLoop):
-			return hammer.Entry{Text: f.in(measured, loop)}
+			return table.Entry{Text: f.in(measured, loop)}
 		case l.Cost.Busy:
-			return noted(hammer.Untested, "This machine was too busy to measure times.")
+			return noted(table.Untested, "This machine was too busy to measure times.")
 		}
-		return hammer.Untested
+		return table.Untested
 	})
 }

@@ -4,25 +4,30 @@ import (
 	"fmt"
 	"slices"
 
-	"lockchaos/internal/commands/versus/result"
+	"lockchaos/checker/trial"
+	"lockchaos/internal/commands/hammer/search"
+	"lockchaos/internal/commands/hammer/tally"
+	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/program"
 )
 
 // This file words the remedies of a column.
 
 // steps has the changes for the user's own columns. A terminal only names those of the hardened ones.
-func steps(t *result.Table) (all blocks) {
-	var plain []*result.Lock
+func steps(t *export.File) (all blocks) {
+	var plain []*export.Lock
 	for _, l := range t.Locks {
 		switch remedies := l.Remedies(); {
-		case l.IsUsers() && l.Has(func(c *result.Cell) bool { return c.Remedy != nil }):
+		case l.IsUsers() && l.Has(func(c *tally.WorstCase) bool { return c.Remedy != nil }):
 			all = append(all, document.Details{Summary: "Steps for " + l.Label(), Blocks: stepsOf(t, l)})
-		case remedies != nil && l.NoSteps == "":
+		case remedies != nil && t.NoSteps == "":
 			titles := each(remedies, func(r remedy.Remedy) string { return r.Title })
 			all = append(all, list("The runs confirmed these fixes for "+l.Label()+". The page and -v have their steps:", titles...))
 			all = append(all, folded(document.Full, "Steps for "+l.Label(), stepsOf(t, l)...))
@@ -36,13 +41,13 @@ func steps(t *result.Table) (all blocks) {
 	return all
 }
 
-func hasHardenedTwin(t *result.Table, l *result.Lock) bool {
-	return slices.ContainsFunc(t.Locks, func(o *result.Lock) bool { return o.Head == l.Head && o.Variant == column.Hardened })
+func hasHardenedTwin(t *export.File, l *export.Lock) bool {
+	return slices.ContainsFunc(t.Locks, func(o *export.Lock) bool { return o.Head == l.Head && o.Variant == column.Hardened })
 }
 
-func stepsOf(t *result.Table, l *result.Lock) blocks {
-	if l.NoSteps != "" {
-		return document.Paragraphs(document.Usual, l.NoSteps)
+func stepsOf(t *export.File, l *export.Lock) blocks {
+	if t.NoSteps != "" {
+		return document.Paragraphs(document.Usual, t.NoSteps)
 	}
 	intro, remedies := ownTimes(t, l), l.Remedies()
 	if remedies == nil {
@@ -52,59 +57,88 @@ func stepsOf(t *result.Table, l *result.Lock) blocks {
 	if t.World == scenario.Simulation {
 		where = "in the simulation"
 	}
-	all := document.Paragraphs(document.Usual, intro+" Runs "+where+" confirmed that each change below fixes the faults that it lists. Weigh the price of a change before you make it. "+priceTogether(l), stepsNote)
+	all := document.Paragraphs(document.Usual, intro+" Runs "+where+" confirmed that each change below fixes the faults that it lists. Weigh the price of a change before you make it. "+priceTogether(t.Counts.Lock(l.Label())), stepsNote)
 	for i := range remedies {
 		all = append(all, safeguard(l, remedies, i))
 	}
 	all = append(all, document.Paragraphs(document.Usual, remaining(l)...)...)
-	return append(all, document.Code{Label: "all changes together", Text: t.Call(result.Suite, l.Mended)})
+	return append(all, document.Code{Label: "all changes together", Text: call(t, l.Mended)})
 }
 
 // priceTogether compares the outage of a column with and without all its remedies.
-func priceTogether(l *result.Lock) string {
-	dies := l.Death()
-	if dies == nil || l.MendedOutage == nil || !dies.Hammer.IsMeasured() || !l.MendedOutage.Hammer.IsMeasured() {
+func priceTogether(l *tally.Lock) string {
+	dies, mended := l.Death(), l.Search().MendedDeath
+	if dies == nil || !mended.IsMeasured() {
 		return "No run has measured the downtime with all changes together."
 	}
-	before, after := dies.Hammer.OutageWords(), l.MendedOutage.Hammer.OutageWords()
+	before, after := outageOf(l.Scripted(dies)), outageOf(mended)
 	condition := ""
-	if l.Group() != nil {
-		condition = " Your servers fail over " + l.Group().Condition() + "."
+	if l.Search().Group() != nil {
+		condition = " Your servers fail over " + l.Search().Group().Condition() + "."
 	}
 	if before == after {
-		return fmt.Sprintf("In the row %q, the result with all changes together is the same as now: %s.", dies.Row.Title, before) + condition
+		return fmt.Sprintf("In the row %q, the result with all changes together is the same as now: %s.", dies.Title, before) + condition
 	}
-	return fmt.Sprintf("In the row %q, you now have %s. With all changes together, you have %s.", dies.Row.Title, before, after) + condition
+	return fmt.Sprintf("In the row %q, you now have %s. With all changes together, you have %s.", dies.Title, before, after) + condition
+}
+
+// outageOf names the outage of measured trials in a sentence.
+func outageOf(trials tally.Cell) string {
+	switch trials.WorstWork() {
+	case trial.Held:
+		return "no outage"
+	case trial.Down:
+		return "an outage until the repair"
+	case trial.Stuck:
+		return "an outage that outlasts the repair"
+	}
+	return "an outage of " + duration.Seconds(trials.WithWork(trial.Back).Longest())
+}
+
+// call returns the command for a lock with the times of the table.
+func call(t *export.File, lock string) string {
+	s := t.Settings
+	text := fmt.Sprintf("%s %s --locks %s --ttl %s", program.Name(), export.Suite, program.Quote(program.CommaList([]string{lock})), s.TTL)
+	if s.Persistence != "" {
+		text += " --persistence " + s.Persistence
+	}
+	if s.GivenDownAfter != 0 || s.DownAfter != search.Defaults().DownAfter {
+		text += " --down-after " + s.DownAfter.String()
+	}
+	if t.World == scenario.Simulation {
+		text += " --on " + scenario.Simulation
+	}
+	return text
 }
 
 // ownTimes answers for the user's own TTL.
-func ownTimes(t *result.Table, l *result.Lock) string {
-	other := len(where(l.Cells, (*result.Cell).FailedAtOtherTimes))
-	own := len(where(l.Cells, (*result.Cell).Failed)) - other
-	tried := where(l.Cells, func(c *result.Cell) bool { return c.Skip == nil })
+func ownTimes(t *export.File, l *export.Lock) string {
+	other := len(where(l.Cases, (*tally.WorstCase).FailedAtOtherTimes))
+	own := len(where(l.Cases, (*tally.WorstCase).Failed)) - other
+	tried := where(l.Cases, func(c *tally.WorstCase) bool { return c.Skip == nil })
 	text := fmt.Sprintf("With a TTL of %s, the lock failed in %d of %d tests.", t.Settings.TTL, own, len(tried))
 	if other > 0 {
 		text += fmt.Sprintf(" With another TTL or down-after, the lock failed in %d more.", other)
 	}
-	if t.Settings.TTL == result.Defaults().TTL {
+	if t.Settings.TTL == search.Defaults().TTL {
 		text += " If that is not your TTL, repeat the command with --ttl."
 	}
 	return text
 }
 
 // safeguard has the steps of one remedy, with the rows that it closes.
-func safeguard(l *result.Lock, remedies []remedy.Remedy, i int) document.Details {
+func safeguard(l *export.Lock, remedies []remedy.Remedy, i int) document.Details {
 	letter := func(r remedy.Remedy) string {
 		return string(rune('A' + slices.IndexFunc(remedies, func(other remedy.Remedy) bool { return other.Rank == r.Rank })))
 	}
 	r := remedies[i]
 	var facts []string
-	for _, c := range where(l.Cells, (*result.Cell).Mended) {
+	for _, c := range where(l.Cases, (*tally.WorstCase).Mended) {
 		partners := where(c.Remedy.Safeguards, func(other remedy.Remedy) bool { return other.Rank != r.Rank })
 		if len(partners) == len(c.Remedy.Safeguards) {
 			continue
 		}
-		words := c.Row.Title
+		words := c.Fault.Title
 		if partners != nil {
 			words += ", together with " + plural.List(each(partners, letter), "and")
 		}
@@ -127,18 +161,18 @@ func safeguard(l *result.Lock, remedies []remedy.Remedy, i int) document.Details
 }
 
 // remaining names the failures that no remedy closes.
-func remaining(l *result.Lock) []string {
-	open := where(l.Cells, func(c *result.Cell) bool { return c.Failed() && !c.Mended() })
-	groups := grouped(open, func(c *result.Cell) string {
+func remaining(l *export.Lock) []string {
+	open := where(l.Cases, func(c *tally.WorstCase) bool { return c.Failed() && !c.Mended() })
+	groups := grouped(open, func(c *tally.WorstCase) string {
 		switch {
-		case c.Row.Fault == catalogue.Flush:
+		case c.Fault == catalogue.Flush:
 			return "An ACL that forbids FLUSHALL and FLUSHDB may help against %s, but no run has tested one."
 		case c.Remedy != nil && c.Remedy.Answer.Failed():
 			return "Even with all safeguards, the lock failed in %s. Against those faults, only a guard such as compare-and-set protects the data."
 		}
 		return "No run has confirmed a fix for %s."
 	})
-	return each(groups, func(g group[*result.Cell]) string { return fmt.Sprintf(g.text, rowNames(g.items)) })
+	return each(groups, func(g group[*tally.WorstCase]) string { return fmt.Sprintf(g.text, rowNames(g.items)) })
 }
 
 // stepsNote stands above the steps of each column.
