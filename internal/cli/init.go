@@ -1,16 +1,17 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"lockchaos/internal/cli/cijobs"
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/engine/kits"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/text/nearest"
 	"lockchaos/internal/text/program"
@@ -108,20 +109,21 @@ func findKit(text string, names []string) (kits.Kit, error) {
 		kit := kits.Kit{Name: text}
 		return kit.With("", map[string][]byte{text + ".sh": script}), nil
 	}
-	if cijobs.Places[text] != nil {
-		files, err := cijobs.Of(text)
+	if ciPlaces[text] != nil {
+		files, err := ciJobs(text)
 		return kits.Kit{Name: text}.With("", files), err
 	}
-	release, form, hasForm := strings.Cut(text, ":kind=")
-	if name, _, _ := strings.Cut(release, "@"); !slices.Contains(names, name) {
+	spec, _ := lockspec.Parse(text) // a wrong text has no name
+	forms := spec.Settings.Values(lockspec.Kind)
+	if !slices.Contains(names, spec.Name) || len(spec.Settings) > len(forms) {
 		return kits.Kit{}, fmt.Errorf("init %q%s\nIn any other language, an adapter of about 30 lines speaks our protocol of JSON lines: see %s",
-			text, nearest.Instead(name, names), manualPage("adapters"))
+			text, nearest.Instead(cmp.Or(spec.Name, text), names), manualPage("adapters"))
 	}
 	options := map[string]any{}
-	if hasForm {
-		options["kind"] = form
+	for _, form := range forms {
+		options[lockspec.Kind] = form
 	}
-	library, err := libraries.Choose(release, options)
+	library, err := libraries.Choose(spec.Release(), options)
 	if err != nil {
 		return kits.Kit{}, err
 	}
@@ -133,7 +135,7 @@ func afterInit(k kits.Kit, election bool) string {
 	if call := remedy.Call(k.Name); call != "" {
 		return fmt.Sprintf("%s.sh changes live servers. Read its first comment, and try it on staging first.\nnext: %s\n", k.Name, call)
 	}
-	if cijobs.Places[k.Name] != nil {
+	if ciPlaces[k.Name] != nil {
 		return "The jobs run locks/suite.yaml. locks/setup.sh installs your packages, and downloads chaos from the address in the CI variable CHAOS_URL.\n" +
 			map[string]string{"gitlab": "Add \"include: locks/gitlab-ci.yml\" to .gitlab-ci.yml, or the file to its list of includes. For the nightly job, follow the first comment of locks/gitlab-nightly.yml.\n"}[k.Name] +
 			fmt.Sprintf("next: python3 locks/night.py %s run locks/suite.yaml\n", program.Name())

@@ -3,38 +3,39 @@ package explore
 import (
 	"context"
 	"fmt"
-	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"lockchaos/internal/commands/explore/cause"
 	"lockchaos/internal/commands/explore/search"
 	"lockchaos/internal/engine/libraries"
+	"lockchaos/internal/engine/libraries/knownbug"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/gate"
 )
 
 // lookUp marks the bugs that the record has.
-func (o Options) lookUp(found *search.Report) {
+func lookUp(found *search.Report) {
+	s := found.Subject
+	lock := scenario.Lock{System: s.System, Command: s.Command, Layout: scenario.Layout(strconv.Itoa(s.Nodes))}
+	lock.Breaker = s.Options["breaker"] == true
 	for i := range found.Cases {
-		c := &found.Cases[i]
-		if o.Known != nil && c.Bug != "" {
-			c.Known = o.Known(found.Subject.Command, c.Bug)
-			c.Newer = o.versionWithout(found.Subject.Command, c.Bug)
+		if c := &found.Cases[i]; c.Bug != "" {
+			c.Known, c.Newer = knownbug.Find(knownbug.Sighting{Lock: lock, Step: c.Bug}), versionWithout(lock, c.Bug)
 		}
 	}
 }
 
 // versionWithout returns the newest version that we ran, if it is newer and the record has no such bug for it.
-func (o Options) versionWithout(command []string, bug string) string {
-	library, _ := libraries.OfCommand(command) // the search has checked it
+func versionWithout(lock scenario.Lock, bug string) string {
+	library, _ := libraries.OfCommand(lock.Command) // the search has checked it
 	if library == nil || library.Newer() == "" {
 		return ""
 	}
-	newest := slices.Clone(command)
-	name, _, _ := strings.Cut(command[2], "@")
-	newest[2] = name + "@" + library.Newer()
-	if o.Known(newest, bug) != nil {
+	lock.Command = library.At(library.Newer()).Command()
+	if knownbug.Find(knownbug.Sighting{Lock: lock, Step: bug}) != nil {
 		return ""
 	}
 	return library.Newer()
@@ -59,13 +60,8 @@ func (o Options) tryRemedies(ctx context.Context, site *site, found *search.Repo
 
 // trial returns what an option does to the harm of a bug, or "" if its schedules cannot tell.
 func (o Options) trial(ctx context.Context, site *site, found *search.Report, bug, option string) string {
-	name, value, _ := strings.Cut(option, "=")
 	lock, _ := scenario.Choose(o.Lock, o.Settings, "") // the search has checked it
-	lock, err := lock.Set(name, value)
-	if err != nil {
-		return ""
-	}
-	o.Lock, o.Settings = lock.Text, nil
+	o.Lock, o.Settings = lock.Spec.With(lockspec.ParseSettings(option)...).String(), nil
 	o.TTL, o.Accept = found.Subject.TTL, ""
 	plan, err := o.plan()
 	library, _ := libraries.OfCommand(plan.Subject.Command)

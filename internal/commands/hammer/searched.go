@@ -80,6 +80,7 @@ func (m *searched) planTrials(locks, kinds []string) (*Plan, error) {
 	e, asked := experiment.For(experiment.Hammer), m.request
 	e.Locks.Value, e.Faults.Value, e.Guards.Value, e.World.Value = locks, kinds, []string{workload.None}, m.ways.World
 	e.Servers, e.Workers, e.Work = asked.Servers, asked.Workers, asked.Work
+	e.DownAfter.Value = e.DownAfter.Or(0) // the trials have a default of their own
 	return New(e, asked.Caller)
 }
 

@@ -17,9 +17,9 @@ const (
 	// SpareTime is how long explore without limits goes deeper than its verdict needs.
 	SpareTime = 30 * time.Second
 	// OptionHelp is also the help of replay --option.
-	OptionHelp = "an option for the library in --lock, such as kind=fair; may be repeated"
+	OptionHelp = "an option of the lock in --lock, such as tries=1 or kind=fair; may be repeated"
 
-	nodesHelp  = "the `servers` for --lock: 1, 3 or 5 Redis nodes, sentinel, cluster, managed, postgres, etcd, zookeeper or kube-apiserver (default: 1)"
+	nodesHelp  = "the `servers` for --lock: 1, 3 or 5 Redis nodes (3 to 7 for redlock), sentinel, cluster, managed, postgres, etcd, zookeeper or kube-apiserver (default: 1)"
 	worldHelp  = "`where` to run: local (real servers), sim (a simulation) or remote (other machines)"
 	besideHelp = "The path is relative to the suite file."
 	optionsKey = "options"

@@ -84,7 +84,7 @@ func (r *run) judged(a *results.Assessment) *tally.SearchRun {
 	}
 	x.Aimed = r.attempt.Judge(h, a.Verdict, !r.guard.IsNone())
 	if x.IsToldLate {
-		x.Known = knownbug.OfFinding(r.scenario.Lock.System, checker.StaleHolder)
+		x.Known = knownbug.Find(knownbug.Sighting{Lock: r.scenario.Lock, Finding: checker.StaleHolder})
 	}
 	if x.Answer.Failed() && r.guard.IsNone() && len(a.Verdict.Incidents) > 0 {
 		indexed, _ := facts.New(h) // the checker has read the same history

@@ -7,12 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/diagnosis"
 	"lockchaos/checker/trial"
 	"lockchaos/faults"
 	"lockchaos/internal/commands/hammer/evidence"
@@ -22,7 +24,6 @@ import (
 	"lockchaos/internal/engine/column"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/concurrent"
-	"lockchaos/internal/text/duration"
 )
 
 // This file reads a saved result, and upgrades that of an earlier release to today's types. No other code knows its age.
@@ -68,6 +69,9 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 	}
 	if r.Method <= withoutFields {
 		r.addFields()
+	}
+	for _, row := range r.Rows {
+		r.upgradeSetup(row)
 	}
 	r.renewAdvice()
 	return nil
@@ -146,6 +150,45 @@ func withUnread(tree, unread any) any {
 	return tree
 }
 
+// releasedSetup has the fields of a Setup that only 0.11.0 and earlier have written.
+type releasedSetup struct {
+	// SparesSentinel is set if a server died and hung without the Sentinel on its machine.
+	SparesSentinel bool `json:"spares_sentinel,omitempty"`
+	// AgainstSilence is the sentence that Wait has replaced.
+	AgainstSilence string `json:"against_silence,omitempty"`
+}
+
+// upgradeSetup turns releasedSetup into today's fields, and removes the advice for a client that was only guessed.
+func (r *Result) upgradeSetup(row *Row) {
+	row.Wait, row.AgainstSilence = cmp.Or(row.Wait, row.releasedWait()), ""
+	caveat := "With " + row.Lock + ", the Sentinel of a dead or hung server kept running. If it fails too, a worker that was connected to it is down for minutes."
+	for i, t := range row.Trials {
+		if t.Work == trial.Down && t.Causes == nil && row.Wait == ForTimeout && r.Method <= withoutFields { // no footnote explains this outage
+			row.Trials[i].Causes = []diagnosis.Diagnosis{{Cause: diagnosis.Unknown}}
+		}
+		isTooShort := t.Outcome == trial.Back && (t.Kind == catalogue.Crash.Name || t.Kind == catalogue.ServerPause.Name)
+		if isTooShort && row.SparesSentinel && row.HasOwnTimeouts && !slices.Contains(r.Caveats, caveat) {
+			r.Caveats = append(r.Caveats, caveat)
+		}
+	}
+	for i := 0; r.Year != nil && i < len(r.Year.Columns); i++ {
+		if col := &r.Year.Columns[i]; col.Name == row.Lock && row.Client == "" {
+			col.Untried = nil
+		}
+	}
+}
+
+// releasedWait is for a result that has only the sentence. The earliest ones do not name the client.
+func (row *Row) releasedWait() Wait {
+	switch {
+	case row.AgainstSilence == "":
+		return ""
+	case row.Client == column.Redsync, row.Client == "" && strings.HasPrefix(row.Series, "redlock"):
+		return ForEachServer
+	}
+	return ForTimeout
+}
+
 // standstills has the fields of 622013f7 and earlier that an upgrade needs.
 type standstills struct {
 	Rows []struct {
@@ -180,7 +223,7 @@ func (r *Result) upgradeStandstills(text []byte) error {
 		for n := range row.Trials {
 			t, degree := &row.Trials[n], old.Rows[i].Trials[n]
 			if words := map[trial.Outcome]string{
-				"slow":        "the work was up to " + duration.Slowdown(degree.Slower),
+				"slow":        "the work was up to " + slowdown(degree.Slower),
 				"partly-down": fmt.Sprintf("%d of %d workers were down", degree.WorkersDown, r.Settings.Workers),
 			}[t.Work]; words != "" {
 				if t.Outcome == t.Work {
@@ -352,4 +395,10 @@ func Upgraded(s *scenario.Scenario) *scenario.Scenario {
 	upgraded.RandomFaults = s.RandomFaults || s.About == "workers hammer the resource under random faults" || isNamedAfterCause ||
 		slices.ContainsFunc(s.Faults, func(f faults.Spec) bool { return f.Row == plan.Random.Name })
 	return &upgraded
+}
+
+// slowdown words a factor with at most two digits that are not 0, as in "40× slower".
+func slowdown(factor float64) string {
+	unit := math.Pow(10, max(0, math.Floor(math.Log10(factor))-1))
+	return fmt.Sprintf("%.0f× slower", math.Round(factor/unit)*unit)
 }
