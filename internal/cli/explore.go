@@ -22,7 +22,6 @@ import (
 	"lockchaos/internal/commands/inventory"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
-	"lockchaos/internal/report"
 	"lockchaos/internal/sys/worker"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/nearest"
@@ -153,12 +152,11 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 		out = clean.NewScreen(os.Stderr)
 	}
 	stderr := clean.NewScreen(os.Stderr)
-	width, live := show.Terminal(stderr)
-	progress := report.NewStatus(stderr, live, width)
-	f.Progress, f.Place, f.Known = progress.Show, hostcmd.Place(ctx), inventory.KnownCauseOn(f.Nodes)
-	f.tellEarly(stderr, progress)
+	f.Progress = show.Progress(stderr)
+	f.Place, f.Known = hostcmd.Place(ctx), inventory.KnownCauseOn(f.Nodes)
+	f.tellEarly(stderr)
 	found, err := explore.Search(ctx, f.Options)
-	progress.Clear()
+	f.Progress.Clear()
 	if found == nil && ctx.Err() != nil {
 		return exit.Harness(context.Cause(ctx))
 	}
@@ -173,7 +171,7 @@ func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {
 }
 
 // tellEarly prints bugs before the answer: the known ones before an installation, and the others when they are confirmed.
-func (f *exploreFlags) tellEarly(stderr io.Writer, progress *report.Status) {
+func (f *exploreFlags) tellEarly(stderr io.Writer) {
 	if f.heading.World == scenario.Simulation { // its answer follows at once
 		return
 	}
@@ -183,7 +181,7 @@ func (f *exploreFlags) tellEarly(stderr io.Writer, progress *report.Status) {
 		return checkHost(command)
 	}
 	f.Confirmed = func(bug *explore.Result) {
-		progress.Clear()
+		f.Progress.Clear()
 		if err := show.ConfirmedBug(stderr, bug); err != nil {
 			fmt.Fprintln(stderr, "cannot show a bug until the search has ended:", err)
 		}

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,6 +15,8 @@ import (
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/odds"
 	"lockchaos/internal/report"
+	"lockchaos/internal/report/progress"
+	"lockchaos/internal/text/clean"
 )
 
 type oddsFlags struct {
@@ -94,12 +96,11 @@ func (f oddsFlags) answer(ctx context.Context, out io.Writer) error {
 		return exit.Usage(fmt.Errorf("--plot %q: expected a file name that ends in .svg or .html", f.plot))
 	}
 	exitAfter(ctx, nothingToSave)
-	began := time.Now()
+	display := show.Progress(clean.NewScreen(os.Stderr))
 	s := q.Study(func(o odds.Odds) {
-		if time.Since(began) > time.Second {
-			exit.Print(fmt.Errorf("so far %.3g violations in a million jobs, ±%.0f %%", o.Double.Value*1e6, 100*(o.Double.High/o.Double.Value-1)))
-		}
+		display.Show(progress.Status{Doing: fmt.Sprintf("So far %.3g violations in a million jobs, ±%.0f %%.", o.Double.Value*1e6, 100*(o.Double.High/o.Double.Value-1))})
 	})
+	display.Clear()
 	a := s.Answer()
 	if f.format == "json" {
 		err = report.WriteJSON(out, a)

@@ -267,12 +267,13 @@ func (f runFlags) inWorld(ctx context.Context, batch runner.Batch, args []string
 
 // runBatch runs a batch and prints its results.
 func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Writer) error {
-	width, live := show.Terminal(out)
-	batch.Progress = report.NewProgress(out, live, width, f.verbose)
+	progress := report.NewProgress(out, show.Columns(out), f.verbose)
+	batch.Progress = progress
 	if batch.Shard != nil {
 		fmt.Fprintf(out, "shard %s\n", batch.Shard)
 	}
 	dir, done, err := batch.Run(ctx)
+	progress.Clear()
 	if errors.Is(err, runner.ErrNothing) {
 		if f.lock != "" && len(f.guards) > 0 {
 			err = fmt.Errorf("%w. --lock leaves out guards that need a fencing token: to test those guards, name your adapter in the file that %s init scenario writes", err, program.OutsideContainers())

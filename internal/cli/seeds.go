@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/report"
 	"lockchaos/internal/sys/standstill"
 	"lockchaos/internal/sys/worker"
+	"lockchaos/internal/text/plural"
 )
 
 // maxSeeds is the maximum number of seeds in one call.
@@ -89,14 +90,15 @@ func (f runFlags) sweep(ctx context.Context, args []string, found *selection, se
 
 // runSweep runs a sweep, and saves it if dir is not "".
 func (f runFlags) runSweep(ctx context.Context, args []string, sweep *runner.Sweep, dir string, out io.Writer) error {
-	width, live := show.Terminal(out)
 	if f.part != nil {
 		fmt.Fprintf(out, "shard %s of seeds %s: ", f.part, sweep.Seeds)
 	}
-	progress := report.NewSweepProgress(out, live, width, sweep.Planned)
+	fmt.Fprintf(out, "%s in the simulation\n", plural.Count(sweep.Planned, "run"))
+	progress := show.Progress(out)
+	progress.Show(report.RunsDone(0, sweep.Planned))
 	err := f.runChildren(ctx, args, sweep.Planned/len(sweep.Tallies), func(s runner.Seed) {
 		sweep.Add(s)
-		progress.Done(sweep.Done)
+		progress.Show(report.RunsDone(sweep.Done, sweep.Planned))
 	})
 	sweep.Took = time.Since(sweep.Started).Seconds()
 	progress.Clear()

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/spf13/cobra"
 
@@ -22,9 +21,10 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
-	"lockchaos/internal/report"
+	"lockchaos/internal/report/progress"
 	"lockchaos/internal/sys/standstill"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
 )
 
@@ -42,7 +42,7 @@ func shrinkCommand() *cobra.Command {
 		Example: `  chaos shrink results/runs/ID/single.hammer/none/t1`,
 		Args:    needsArgs("the directory of one simulated run, or its failure file", 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			s := &shrinking{k: &runner.Shrinker{World: runner.Simulated, Seeds: seeds, Kind: kind, Budget: budget}, out: cmd.OutOrStdout()}
+			s := &shrinking{k: &runner.Shrinker{World: runner.Simulated, Seeds: seeds, Kind: kind, Budget: budget}, out: cmd.OutOrStdout(), progress: show.Progress(cmd.OutOrStdout())}
 			if err := s.open(args[0]); err != nil {
 				return err
 			}
@@ -72,7 +72,7 @@ type shrinking struct {
 	file     string // the failure file to write, or "" for a scenario in the directory of the run
 	k        *runner.Shrinker
 	out      io.Writer
-	progress atomic.Pointer[report.Shrinking]
+	progress *progress.Display
 	once     sync.Once
 	err      error
 }
@@ -114,11 +114,22 @@ func (s *shrinking) open(path string) (err error) {
 
 // do runs the search, then saves and prints the result.
 func (s *shrinking) do(ctx context.Context) error {
-	width, live := show.Terminal(s.out)
-	progress := report.NewShrinking(s.out, live, width, s.k.Kind, s.saved.Scenario)
-	s.progress.Store(progress)
-	s.k.Tried = progress.Tried
+	s.k.Tried = followShrinking(s.progress, s.k.Kind, s.saved.Scenario)
 	return s.end(s.k.Shrink(ctx, s.saved.Scenario))
+}
+
+// followShrinking returns Shrinker.Tried for a search that starts with first. A log gets a line for each removal.
+func followShrinking(d *progress.Display, kind string, first *scenario.Scenario) func(runs int, best *scenario.Scenario) {
+	d.Say(fmt.Sprintf("shrinking a run with %s and %s that shows %s", plural.Count(len(first.Faults), "fault"), plural.Count(first.Hosts, "worker"), clean.Text(kind)))
+	faults, hosts := len(first.Faults), first.Hosts
+	return func(runs int, best *scenario.Scenario) {
+		line := fmt.Sprintf("%d of %d faults and %s left after %s", len(best.Faults), len(first.Faults), plural.Count(best.Hosts, "worker"), plural.Count(runs, "run"))
+		if len(best.Faults) != faults || best.Hosts != hosts {
+			faults, hosts = len(best.Faults), best.Hosts
+			d.Log(line)
+		}
+		d.Show(progress.Status{Doing: line})
+	}
 }
 
 // end saves and prints the result, but only once. err says why the search ended early.
@@ -128,9 +139,7 @@ func (s *shrinking) end(err error) error {
 }
 
 func (s *shrinking) printResult(f runner.Shrunk, err error) error {
-	if p := s.progress.Load(); p != nil {
-		p.Clear()
-	}
+	s.progress.Clear()
 	switch {
 	case errors.Is(err, exit.ErrInterrupted):
 		err = fmt.Errorf("%w after %d runs", err, f.Runs)

@@ -8,13 +8,18 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"lockchaos/faults"
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/hostcmd"
 	"lockchaos/internal/cli/replay"
+	"lockchaos/internal/cli/show"
 	"lockchaos/internal/cluster/sim/vtime"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -34,6 +39,30 @@ func savedRunOf(t *testing.T, scenario, guard string, flags ...string) string {
 func hasFewerFaults(line string) bool {
 	m := fewer.FindStringSubmatch(line)
 	return m != nil && m[1] != m[2]
+}
+
+func TestALogHasALineForEachRemoval(t *testing.T) {
+	with := func(n, hosts int) *scenario.Scenario {
+		return &scenario.Scenario{Hosts: hosts, Faults: make([]faults.Spec, n)}
+	}
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		d := show.Progress(&log)
+		tried := followShrinking(d, "lost-update", with(22, 5))
+		tried(10, with(22, 5))
+		tried(12, with(11, 5))
+		tried(13, with(11, 5))
+		time.Sleep(31 * time.Second)
+		tried(114, with(11, 4))
+		d.Clear()
+		const want = "shrinking a run with 22 faults and 5 workers that shows lost-update\n" +
+			"11 of 22 faults and 5 workers left after 12 runs\n" +
+			"11 of 22 faults and 5 workers left after 13 runs\n" +
+			"11 of 22 faults and 4 workers left after 114 runs\n"
+		if log.String() != want {
+			t.Errorf("got\n%swant\n%s", &log, want)
+		}
+	})
 }
 
 // An interrupted search saves the smallest schedule so far. The printed command runs it, and the
@@ -85,7 +114,7 @@ func TestShrinkInterruptedLate(t *testing.T) {
 	k := &runner.Shrinker{Bubble: func(f func()) { vtime.Bubble(t, f) }, World: runner.Simulated, Guard: "none",
 		Seed: 1, Seeds: 1, Kind: "lost-update", Budget: 8}
 	var out bytes.Buffer
-	nothing := &shrinking{saved: saved, k: k, out: &out}
+	nothing := &shrinking{saved: saved, k: k, out: &out, progress: show.Progress(&out)}
 	if err := nothing.end(exit.ErrInterrupted); exit.Finish(err) != results.ExitInterrupted || !strings.Contains(out.String(), "nothing was removed (runs tried: 0)") {
 		t.Errorf("before the first run: %v: %s", err, out.String())
 	}
@@ -93,7 +122,7 @@ func TestShrinkInterruptedLate(t *testing.T) {
 		t.Error("it has saved a schedule that it does not have")
 	}
 	out.Reset()
-	s := &shrinking{saved: saved, k: k, out: &out}
+	s := &shrinking{saved: saved, k: k, out: &out, progress: show.Progress(&out)}
 	if err := k.Shrink(t.Context(), saved.Scenario); err != nil {
 		t.Fatal(err)
 	}

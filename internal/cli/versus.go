@@ -142,14 +142,13 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	}
 	log.SetOutput(io.Discard) // the libraries whose cost this process measures report each connection
 	progress := clean.NewScreen(os.Stderr)
-	width, live := show.Terminal(progress)
 	batch := c.Batch()
 	if !f.jobsGiven {
 		f.jobs = batch.Jobs
 	}
 	batch.Jobs, batch.Root = f.jobs, f.results
 	batch.Canary = standard.canary
-	batch.Progress = report.NewProgress(progress, live, width, f.verbose)
+	batch.Progress = report.NewProgress(progress, show.Columns(progress), f.verbose)
 	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error {
 		r := call.Heading(c.Describe(), call.Of(results.KindVersus, f.flags))
 		if err := call.Begin(r, f.results, f.into); err != nil {

@@ -125,31 +125,32 @@ func TestShare(t *testing.T) {
 // A dropped run counts neither as running nor as done.
 func TestDropped(t *testing.T) {
 	var b bytes.Buffer
-	p := NewProgress(&b, true, 70, false)
+	p := NewProgress(&b, 70, false)
 	p.Planned(2)
 	p.Started(assessments()[0].Key)
 	p.Dropped(assessments()[0].Key)
-	if got := b.String(); !strings.HasPrefix(got, "\r\x1b[K0 of 2 done; running: single/") || !strings.HasSuffix(got, "\r\x1b[K") {
+	if got := b.String(); !strings.Contains(got, "] 0 of 2 done.\nRunning: single/") || !strings.HasSuffix(got, "\x1b[2K") {
 		t.Errorf("%q", got)
 	}
 }
 
 func TestProgress(t *testing.T) {
 	for name, how := range map[string]struct {
-		live, verbose bool
-		width         int
-	}{"plain": {width: 70}, "live": {live: true, width: 70}, "verbose": {live: true, verbose: true, width: 100}} {
+		columns int
+		verbose bool
+	}{"plain": {}, "live": {columns: 80}, "verbose": {verbose: true}} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var b bytes.Buffer
-				p := NewProgress(&b, how.live, how.width, how.verbose)
+				p := NewProgress(&b, how.columns, how.verbose)
 				p.Planned(len(assessments()))
 				for _, a := range assessments() {
 					p.Started(a.Key)
 					time.Sleep(15 * time.Second)
+					synctest.Wait()
 					p.Finished(a, 15*time.Second)
 				}
-				golden.Check(t, "testdata/"+name+".golden", strings.ReplaceAll(b.String(), "\r\x1b[K", "\n")) // a line for each redraw
+				golden.Check(t, "testdata/"+name+".golden", strings.NewReplacer("\r", "", "\x1b[A\x1b[2K", "").Replace(b.String()))
 			})
 		})
 	}

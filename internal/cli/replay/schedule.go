@@ -49,8 +49,8 @@ func SavedSchedule(dir string) *results.Saved {
 // Schedule prints how a saved schedule runs now.
 func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 	r.NameLibrary(run.Manifest)
-	progress := r.status()
-	o := explore.Options{Lock: r.Lock, Place: hostcmd.Place(ctx), Progress: progress.Show}
+	progress := show.Progress(r.Out)
+	o := explore.Options{Lock: r.Lock, Place: hostcmd.Place(ctx), Progress: progress}
 	o.CheckHost = func(command []string) error { return r.Prepare(ctx, command, run.Manifest.HostFolder(run.Dir)) }
 	now, err := explore.Replay(ctx, run, o)
 	progress.Clear()
@@ -131,9 +131,9 @@ func (r *Replay) seek(ctx context.Context, run *results.Saved, was string) error
 
 func (r *Replay) searchFor(ctx context.Context, finding string, seek func(explore.Options) (*explore.Sought, error)) (*explore.Sought, error) {
 	fmt.Fprintf(r.Out, "The saved test case passes. Now chaos searches the lock for the finding %s, with one fault per test case.\n", finding)
-	progress := r.status()
+	progress := show.Progress(r.Out)
 	defer progress.Clear()
-	o := explore.Options{Lock: r.Lock, Place: hostcmd.Place(ctx), Progress: progress.Show}
+	o := explore.Options{Lock: r.Lock, Place: hostcmd.Place(ctx), Progress: progress}
 	o.CheckHost = nil // the saved test case has run with this host
 	return seek(o)
 }
@@ -141,11 +141,6 @@ func (r *Replay) searchFor(ctx context.Context, finding string, seek func(explor
 // sameFinding reports that another test case or another wrong step leads to the saved finding.
 func (r *Replay) sameFinding(now *explore.Replayed) error {
 	return r.stillThere("the same finding comes from the bug " + cmp.Or(now.Name, now.Cause))
-}
-
-func (r *Replay) status() *report.Status {
-	width, live := show.Terminal(r.Out)
-	return report.NewStatus(r.Out, live, width)
 }
 
 func (r *Replay) showSchedule(now *explore.Replayed) {

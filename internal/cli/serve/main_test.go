@@ -16,7 +16,6 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/engine/scenario/scenarios"
-	"lockchaos/internal/report"
 )
 
 // asPlayer is an environment variable that makes the test binary run as the simulator's child
@@ -66,7 +65,7 @@ func saveRuns(t *testing.T, root, suite string, more ...string) string {
 	batch := runner.Batch{
 		World: runner.Simulated, WorldName: scenario.Simulation, Around: func(f func()) { vtime.Bubble(t, f) }, Suite: suite,
 		Scenarios: all, Guards: []string{"none", "fence"}, Trials: 1, Jobs: 1, Seed: runner.DefaultSeed,
-		Root: root, Machine: results.ThisMachine("simulated"), Progress: report.NewProgress(nowhere{}, false, 100, false),
+		Root: root, Machine: results.ThisMachine("simulated"), Progress: runner.NoProgress{},
 	}
 	dir, done, err := batch.Run(t.Context())
 	if err != nil || len(more) == 0 && len(done) != 3 {
@@ -79,7 +78,3 @@ func saveRuns(t *testing.T, root, suite string, more ...string) string {
 	}
 	return filepath.Base(dir)
 }
-
-type nowhere struct{}
-
-func (nowhere) Write(p []byte) (int, error) { return len(p), nil }

@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/progress"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/redact"
 )
@@ -63,23 +64,19 @@ func baseOf(file string) string {
 
 // Columns returns the width of a terminal, or 0 for any other output.
 func Columns(out io.Writer) int {
-	width, live := Terminal(out)
-	if !live {
+	const unknown = 120
+	f, ok := clean.Behind(out).(*os.File)
+	if !ok || !term.IsTerminal(int(f.Fd())) {
 		return 0
+	}
+	width, _, err := term.GetSize(int(f.Fd()))
+	if err != nil || width < 40 {
+		return unknown
 	}
 	return width
 }
 
-// Terminal returns the width of the output. live is set if the output is a terminal.
-func Terminal(out io.Writer) (width int, live bool) {
-	const unknown = 120
-	f, ok := clean.Behind(out).(*os.File)
-	if !ok || !term.IsTerminal(int(f.Fd())) {
-		return unknown, false
-	}
-	width, _, err := term.GetSize(int(f.Fd()))
-	if err != nil || width < 40 {
-		return unknown, true
-	}
-	return width, true
+// Progress returns a display for work that is counted, such as runs.
+func Progress(out io.Writer) *progress.Display {
+	return progress.New(out, Columns(out), progress.Counted)
 }

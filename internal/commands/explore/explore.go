@@ -21,6 +21,7 @@ import (
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/report/progress"
 	"lockchaos/internal/text/input"
 )
 
@@ -47,8 +48,8 @@ type Options struct {
 	// Known, if set, looks up a bug or a cause in the record of known bugs. command is that of the host.
 	Known func(command []string, cause string) *results.KnownBug
 
-	// Progress is called after each schedule. line describes the state of the search.
-	Progress func(line func() string)
+	// Progress shows the state of the search, if it is set. The caller must clear it.
+	Progress *progress.Display
 	// Confirmed is called with each bug that fails the search, as soon as it counts. Its schedule is not yet the shortest.
 	Confirmed func(bug *Result)
 	Place
@@ -89,9 +90,7 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, blameHost(err)
 	}
-	if o.Progress != nil {
-		plan.Progress = (&progress{Options: o, began: time.Now()}).show
-	}
+	plan.Progress = o.follow(true)
 	if o.Confirmed != nil {
 		plan.Confirmed = func(early *search.Report) {
 			early.Machine = site.about

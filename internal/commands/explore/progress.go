@@ -5,49 +5,34 @@ import (
 
 	"lockchaos/internal/commands/explore/search"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/report/progress"
 )
 
-// progress turns the counts of a search into a line for the user.
-type progress struct {
-	Options
-	began time.Time
-	// countsOnly is set for a search that ignores most bugs, and so cannot say that there is none.
-	countsOnly bool
+// warmUp is the number of schedules of a level that do not count for the pace, because they also start processes.
+const warmUp = 20
 
-	// The speed is measured from a mark in each level, because the first schedules also start processes.
-	depth, markDone int
-	mark            time.Time
-}
-
-const (
-	warmUp       = 20 // schedules before the mark
-	leastMeasure = 20 // schedules after it that an estimate needs
-)
-
-func (p *progress) show(depth int, l results.Level, found []string) {
-	if done := l.Total() - l.NotRun; depth != p.depth || done <= warmUp {
-		p.depth, p.markDone, p.mark = depth, done, time.Now()
+// follow returns the Progress of a plan, or nil. A search that ignores most bugs cannot say that there is none, so it
+// must not set namesBugs.
+func (o Options) follow(namesBugs bool) func(depth int, l results.Level, found []string) {
+	if o.Progress == nil {
+		return nil
 	}
-	p.Progress(func() string {
-		if p.countsOnly {
-			return search.ProgressCounts(depth, l, p.left(l))
+	began, level, mark := time.Now(), 0, 0
+	return func(depth int, l results.Level, found []string) {
+		done := l.Total() - l.NotRun
+		if depth != level || done <= warmUp {
+			level, mark = depth, done
+			o.Progress.Begin(progress.Counted)
 		}
-		return search.ProgressLine(depth, l, found, p.left(l))
-	})
-}
-
-// left estimates the time until the level or the search ends. It returns 0 if it cannot tell.
-func (p *progress) left(l results.Level) time.Duration {
-	measured := l.Total() - l.NotRun - p.markDone
-	if measured < leastMeasure {
-		return 0
+		s := progress.Status{Done: float64(done - mark), Planned: float64(max(1, l.Total()-mark))}
+		if s.Counts, s.Doing = search.ProgressWords(depth, l); namesBugs {
+			s.Doing += " " + search.BugsSoFar(found)
+		}
+		if depth > 1 && o.Spare > 0 {
+			s.Deadline = began.Add(o.Spare)
+		} else if o.For > 0 {
+			s.Deadline = began.Add(o.For)
+		}
+		o.Progress.Show(s)
 	}
-	left, limit := time.Since(p.mark)/time.Duration(measured)*time.Duration(l.NotRun), p.For
-	if p.depth > 1 && p.Spare > 0 {
-		limit = p.Spare
-	}
-	if limit > 0 {
-		left = min(left, limit-time.Since(p.began))
-	}
-	return left
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
 	"lockchaos/checker"
 	"lockchaos/internal/cluster/local/process"
@@ -76,9 +75,7 @@ func Replay(ctx context.Context, run *results.Saved, o Options) (*Replayed, erro
 	if saved.Finding == "" || stillFails || o.Lock == "" && !r.Diverged {
 		return r, nil
 	}
-	if o.Progress != nil {
-		plan.Progress = (&progress{Options: o, began: time.Now()}).show
-	}
+	plan.Progress = o.follow(true)
 	near, err := plan.Near(ctx, job.Schedule)
 	if err != nil {
 		return nil, blameHost(err)

@@ -3,7 +3,6 @@ package explore
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"lockchaos/internal/commands/explore/search"
 	"lockchaos/internal/commands/explore/stepping"
@@ -51,9 +50,7 @@ func (o Options) seek(ctx context.Context, subject stepping.Subject, saved *resu
 	if _, err := o.understand(ctx, site, &plan); err != nil {
 		return nil, err
 	}
-	if o.Progress != nil {
-		plan.Progress = (&progress{Options: o, began: time.Now(), countsOnly: true}).show
-	}
+	plan.Progress = o.follow(false)
 	found, err := plan.Seek(ctx, saved.Finding)
 	if err != nil {
 		return nil, err

@@ -32,7 +32,8 @@ func (p *Plan) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 		return nil, err
 	}
 	planned := p.emptyResult()
-	meter := startMeter(ctx.Done(), planned, p.estimate(batch), progress, columns)
+	meter := p.newMeter(planned, batch, progress, columns)
+	meter.start(ctx.Done())
 	defer meter.stop()
 
 	if err := p.learnLocks(ctx, batch); err != nil {
@@ -53,11 +54,6 @@ func (p *Plan) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 	err = withInterrupt(ctx, err)
 	result, unsaved := t.result.finish(err)
 	return result, errors.Join(err, unsaved)
-}
-
-// estimate returns the plan for the meter.
-func (p *Plan) estimate(batch runner.Batch) estimate {
-	return estimate{planned: p.mode.duration(batch), isSimulated: batch.IsSimulated(), after: p.expectedYear(), ifSlow: p.timeForSlowClient()}
 }
 
 // withInterrupt adds the reason why ctx has ended. It drops an error that only follows from that.

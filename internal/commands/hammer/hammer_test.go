@@ -78,8 +78,8 @@ func (c *hammered) Run(ctx context.Context, batch runner.Batch, progress io.Writ
 // running returns the test before its first round.
 func (c *hammered) running(t *testing.T, batch runner.Batch) *test {
 	c.with(&Result{Dir: batch.Dir, counts: c.emptyResult()})
-	meter := startMeter(nil, c.result, estimate{}, io.Discard, 0)
-	t.Cleanup(meter.stop)
+	meter := c.newMeter(c.result, batch, io.Discard, 0)
+	t.Cleanup(meter.forget)
 	return &test{Plan: c.Plan, batch: batch, result: c.Result, meter: meter}
 }
 
@@ -683,12 +683,5 @@ func TestFencedIsTheFenceThatChecksReads(t *testing.T) {
 		if _, err := New(o); err == nil || !strings.Contains(err.Error(), "listed twice") {
 			t.Errorf("%s: %v", name, err)
 		}
-	}
-}
-
-func TestOverdueWorkIsNotAboutToEnd(t *testing.T) {
-	e := estimate{planned: time.Minute, isWaiting: true, began: time.Now()}
-	if left := e.left(e.began.Add(3 * time.Minute)); left != 2*time.Minute {
-		t.Errorf("two minutes late, %s are left", left)
 	}
 }

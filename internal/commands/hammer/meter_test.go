@@ -9,17 +9,17 @@ import (
 	"time"
 
 	"lockchaos/checker/trial"
-	"lockchaos/internal/commands/hammer/answer"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/report/progress"
 	"lockchaos/internal/testkit/testtier"
 )
 
 // followed returns a meter of one run, and a function that adds a text to its history.
-func followed(t *testing.T, screen *strings.Builder, columns int, r round) (*meter, func(string)) {
+func followed(t *testing.T, screen *strings.Builder, columns int, pace progress.Pace, r round) (*meter, func(string)) {
 	o := options(0, "pause,crash", "single")
 	o.Guards = []string{"none"}
 	c, err := planOf(o)
@@ -27,15 +27,14 @@ func followed(t *testing.T, screen *strings.Builder, columns int, r round) (*met
 		t.Fatal(err)
 	}
 	c.result.Settings.Faults = o.Faults
-	now := time.Now()
-	m := &meter{to: screen, columns: columns, began: now, shown: now, estimate: estimate{began: now, moved: now}}
+	m := &meter{display: progress.New(screen, columns, pace), pace: pace}
 	m.follow(c.result, "", c.jobsOf(r), r.length, 1)
 	m.tails[0].path = filepath.Join(t.TempDir(), "history")
 	file, err := os.Create(m.tails[0].path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { m.forget(); file.Close() })
+	t.Cleanup(func() { m.display.Clear(); m.forget(); file.Close() })
 	return m, func(text string) {
 		if _, err := file.WriteString(text); err != nil {
 			t.Fatal(err)
@@ -45,49 +44,59 @@ func followed(t *testing.T, screen *strings.Builder, columns int, r round) (*met
 
 const pauseBegins = `{"kind":"fault","fault":{"name":"pause-host","step":"start","row":"pause","try":1}}` + "\n"
 
+// frame returns what a meter draws now, in one line.
+func frame(m *meter, screen *strings.Builder) string {
+	screen.Reset()
+	m.refresh()
+	m.display.Clear()
+	time.Sleep(time.Second) // the display stops its timer, and then draws the next frame at once
+	return strings.Join(strings.Fields(screen.String()), " ")
+}
+
 func TestTheCounterFollowsAGrowingHistory(t *testing.T) {
 	testtier.In(t, testtier.Unit, testtier.Race)
-	var screen strings.Builder
-	m, record := followed(t, &screen, 80, round{length: time.Minute})
-	wrote := func(value string) string {
-		return `{"kind":"return","do":"write","result":"ok","value":` + value + "}\n"
-	}
-	for _, step := range []struct{ history, want string }{
-		{"", " 0 0 [---"},
-		{pauseBegins + wrote("1") + wrote("2") + wrote("1")[:20], " 2 2 ["},
-		{wrote("1")[20:], " 3 1 ["},
-		{"", "left. Fault: the holder is paused. Ctrl-C"},
-	} {
-		record(step.history)
-		screen.Reset()
-		if m.draw(); !strings.Contains(strings.Join(strings.Fields(screen.String()), " "), step.want) {
-			t.Errorf("expected %s:\n%s", step.want, &screen)
-		}
-	}
-	if !strings.HasPrefix(screen.String(), "\r"+strings.Repeat("\x1b[A\x1b[2K", strings.Count(screen.String(), "\n"))+"So far") {
-		t.Errorf("the meter does not write over its lines: %q", &screen)
-	}
-}
-
-func TestALowTerminalShowsOnlyTheBar(t *testing.T) {
-	if text := answer.SoFar(saved(t).result, answer.Progress{}, 80, 5); !strings.HasPrefix(text, "[---") || strings.Count(text, "\n") != 2 {
-		t.Errorf("got:\n%s", text)
-	}
-}
-
-func TestTheBarFollowsVirtualTimeAndNeitherGoesBackNorStalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m, record := followed(t, new(strings.Builder), 0, round{length: 100 * time.Second})
-		m.estimate.isSimulated = true
-		time.Sleep(time.Second)
-		record(`{"t":50000000000,"kind":"return","do":"write","result":"ok"}` + "\n")
-		if p := m.progress(); p.Share != 0.5 || p.Left != time.Second {
-			t.Errorf("after half of the run: %+v", p)
+		var screen strings.Builder
+		m, record := followed(t, &screen, 80, progress.Timed, round{length: time.Minute})
+		wrote := func(value string) string {
+			return `{"kind":"return","do":"write","result":"ok","value":` + value + "}\n"
 		}
-		time.Sleep(5 * time.Second)
-		m.estimate.planned *= 2
-		if p := m.progress(); p.Line() != "60 % done, 7 s to 45 s left." {
-			t.Errorf("with twice the plan: %+v", p)
+		for _, step := range []struct{ history, want string }{
+			{"", " 0 0 [---"},
+			{pauseBegins + wrote("1") + wrote("2") + wrote("1")[:20], " 2 2 ["},
+			{wrote("1")[20:], " 3 1 ["},
+			{"", "left. Fault: the holder is paused. Ctrl-C"},
+		} {
+			record(step.history)
+			if got := frame(m, &screen); !strings.Contains(got, step.want) {
+				t.Errorf("expected %s:\n%s", step.want, got)
+			}
+		}
+	})
+}
+
+func TestTheBarFollowsVirtualTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var screen strings.Builder
+		m, record := followed(t, &screen, 80, progress.Simulated, round{length: 100 * time.Second})
+		time.Sleep(10 * time.Second)
+		record(`{"t":50000000000,"kind":"return","do":"write","result":"ok"}` + "\n")
+		if got := frame(m, &screen); !strings.Contains(got, "50 % done, 4 s to 25 s left.") {
+			t.Errorf("after half of the run: %s", got)
+		}
+	})
+}
+
+func TestTheUserOfAServerIsInvitedOnceWhenAllRunsHaveBegun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		m, record := followed(t, &log, 0, progress.Timed, round{length: time.Minute})
+		m.invites = true
+		for i, want := range []int{0, 1, 1} {
+			if m.refresh(); strings.Count(log.String(), "Start your failover now.") != want {
+				t.Errorf("after %d answers: %q", i, &log)
+			}
+			record(`{"kind":"return","do":"read"}` + "\n")
 		}
 	})
 }
@@ -95,12 +104,11 @@ func TestTheBarFollowsVirtualTimeAndNeitherGoesBackNorStalls(t *testing.T) {
 func TestALogCorrectsItsEstimate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
-		m, record := followed(t, &log, 0, round{length: 100 * time.Second, faults: []plan.Fault{{Kind: catalogue.Pause, At: 10 * time.Second}, {Kind: catalogue.Crash, At: 40 * time.Second}}})
+		m, record := followed(t, &log, 0, progress.Timed, round{length: 100 * time.Second, faults: []plan.Fault{{Kind: catalogue.Pause, At: 10 * time.Second}, {Kind: catalogue.Crash, At: 40 * time.Second}}})
 		record(pauseBegins)
-		for range 91 { // the second fault never begins
-			m.log()
-			time.Sleep(time.Second)
-		}
+		m.start(nil)
+		time.Sleep(91 * time.Second) // the second fault never begins
+		m.stop()
 		const fault = " Fault: the holder is paused.\n"
 		if want := "30 % done, about 70 s left." + fault + "41 % done, about 85 s left." + fault + "42 % done, about 2 min left." + fault; log.String() != want {
 			t.Errorf("got\n%s\nexpected\n%s", &log, want)
@@ -122,9 +130,7 @@ func TestTheTimeLeftIncludesTheRunsWithClientSettings(t *testing.T) {
 		m := running.meter
 		m.expectLater(running.expectedCures(plain))
 		m.followYear("it", time.Second, time.Second)
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		if left := m.progress().Left; left < c.expectedRealYear() {
+		if left := m.work.After; left < c.expectedRealYear() {
 			t.Errorf("%s are left, but the runs with client settings take %s", left, c.expectedRealYear())
 		}
 	})

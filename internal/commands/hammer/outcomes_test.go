@@ -230,7 +230,7 @@ func TestTheFirstLineSaysHowLongItTakes(t *testing.T) {
 	}
 	batch, _ := c.Batch()
 	var said strings.Builder
-	startMeter(nil, c.result, c.estimate(batch), &said, 0).stop()
+	c.newMeter(c.result, batch, &said, 0)
 	if want := c.result.Settings.For.Minutes(); c.mode.duration(batch).Minutes() < want || !strings.HasPrefix(said.String(), "This test takes about ") {
 		t.Errorf("for %.0f minutes of work, it says %q", want, &said)
 	}

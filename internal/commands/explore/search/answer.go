@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/results"
@@ -184,27 +183,21 @@ func add(to *results.Level, l results.Level) {
 	}
 }
 
-// ProgressLine describes a level that is under way. found has the causes that fail the search so far.
-// left is the estimated time until its end, or 0.
-func ProgressLine(depth int, l results.Level, found []string, left time.Duration) string {
-	line := ProgressCounts(depth, l, left)
-	if len(found) > 0 {
-		return line + ", bugs so far: " + strings.Join(found, ", ") + " (Ctrl-C stops, and explains them)"
+// ProgressWords describes a level that is under way.
+func ProgressWords(depth int, l results.Level) (counts, doing string) {
+	with := counted(depth, "injected fault")
+	if depth == CallersDepth {
+		with = "randomly chosen lock operations"
 	}
-	return line + ", no bug so far"
+	return number(l.Total()-l.NotRun) + " of about " + number(roundUp(l.Total())) + " done", "Test cases with " + with + "."
 }
 
-// ProgressCounts is ProgressLine without the bugs.
-func ProgressCounts(depth int, l results.Level, left time.Duration) string {
-	part := "test cases with " + counted(depth, "injected fault")
-	if depth == CallersDepth {
-		part = "test cases with randomly chosen lock operations"
+// BugsSoFar names the causes that fail a search that is under way.
+func BugsSoFar(found []string) string {
+	if len(found) == 0 {
+		return "No bug so far."
 	}
-	line := fmt.Sprintf("ran %s of about %s %s", number(l.Total()-l.NotRun), number(roundUp(l.Total())), part)
-	if left >= time.Second {
-		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
-	}
-	return line
+	return "Bugs so far: " + strings.Join(found, ", ") + " (Ctrl-C stops, and explains them)."
 }
 
 // roundUp keeps two significant digits.

@@ -125,11 +125,14 @@ func TestProgressNamesTheCauses(t *testing.T) {
 		}
 	})
 	var last string
-	show := func(depth int, l results.Level, found []string) { last = ProgressLine(depth, l, found, 0) }
+	show := func(depth int, l results.Level, found []string) {
+		counts, doing := ProgressWords(depth, l)
+		last = counts + ". " + doing + " " + BugsSoFar(found)
+	}
 	if _, err := (Search{Runner: lock, Depth: 1, Accept: []string{"wedge"}, Progress: show}).Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if want := "ran 16 of about 16 test cases with 1 injected fault, bugs so far: orphan, crash (Ctrl-C stops, and explains them)"; last != want {
+	if want := "16 of about 16 done. Test cases with 1 injected fault. Bugs so far: orphan, crash (Ctrl-C stops, and explains them)."; last != want {
 		t.Errorf("the line is %q", last)
 	}
 }

@@ -130,7 +130,7 @@ type watchedOutput struct {
 }
 
 func (w *watchedOutput) Write(p []byte) (int, error) {
-	_, causes, _ := strings.Cut(string(p), "bugs so far: ")
+	_, causes, _ := strings.Cut(string(p), "Bugs so far: ")
 	if slices.ContainsFunc(strings.Fields(strings.ReplaceAll(causes, ",", "")), func(c string) bool { return slices.Contains(w.words, c) }) {
 		w.found()
 	}
