@@ -71,11 +71,6 @@ func (v *Verdict) Causes() (all []string) {
 	return all
 }
 
-// HasTwoHolders is Verdict.TwoHolders for a caller that needs no other part of the verdict.
-func HasTwoHolders(r *facts.Run) bool {
-	return slices.ContainsFunc(r.Locks, func(l *facts.Lock) bool { return len(overlaps(r, l)) > 0 })
-}
-
 // HadCompany returns each grant during which a later one also had the lock. With whenLate, that includes a holder that
 // was still at work, although it then noticed its loss and skipped its write: work outside the resource has run twice.
 func HadCompany(r *facts.Run, whenLate bool) map[*facts.Grant]bool {
