@@ -3,49 +3,11 @@ package report
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/plural"
 )
-
-// Sides says in the plural what A and B are.
-func (x *Comparison) Sides() string {
-	switch {
-	case x.Causes != nil:
-		return "searches"
-	case x.HasCells():
-		return "sets of runs"
-	}
-	return "results"
-}
-
-func (x *Comparison) causesHeadline() string {
-	c := x.Causes
-	var parts []string
-	for i, gap := range []string{c.GapA, c.GapB} {
-		if gap != "" {
-			parts = append(parts, "INCONCLUSIVE: the search "+sides[i]+" ("+clean.Line(gap, maxWords)+").")
-		}
-	}
-	if x.Gap != "" {
-		parts = append(parts, "INCONCLUSIVE: "+clean.Line(x.Gap, maxWords)+".")
-	}
-	came := len(oneForEachBug(c.New()))
-	switch {
-	case came > 0 && c.GapA == "":
-		parts = append(parts, "NEWLY BROKEN: "+count(came, "new bug")+".")
-	case came > 0:
-		parts = append(parts, "The earlier search did not show "+count(came, "bug")+".")
-	case parts == nil:
-		parts = append(parts, "There is no new bug.")
-	}
-	if len(c.Went) > 0 && c.GapB == "" {
-		parts = append(parts, plural.Either(len(oneForEachBug(c.Went)), "bug is", "bugs are")+" gone.")
-	}
-	return strings.Join(parts, " ")
-}
 
 // oneForEachBug returns the first cause of each bug.
 func oneForEachBug(causes []results.Cause) (all []results.Cause) {
@@ -61,7 +23,18 @@ func bugOf(c results.Cause) string { return cmp.Or(c.Bug, c.Name) }
 
 // CompareCauses returns the comparison of two searches. b is the second one.
 func CompareCauses(causes *results.SearchChanges, b *results.Result) *Comparison {
-	x := &Comparison{A: causes.A, B: causes.B, Causes: causes}
+	x := &Comparison{A: causes.A, B: causes.B, Causes: causes, pairing: byCauses}
+	for i, gap := range []string{causes.GapA, causes.GapB} {
+		if gap != "" {
+			x.gaps = append(x.gaps, "the search "+sides[i]+" ("+gap+")")
+		}
+	}
+	if came := len(oneForEachBug(causes.New())); came > 0 && causes.GapA != "" {
+		x.remarks = append(x.remarks, "The earlier search did not show "+count(came, "bug")+".")
+	}
+	if went := len(oneForEachBug(causes.Went)); went > 0 && causes.GapB == "" {
+		x.remarks = append(x.remarks, plural.Either(went, "bug is", "bugs are")+" gone.")
+	}
 	for _, c := range b.ByBug() {
 		if slices.ContainsFunc(causes.New(), func(came results.Cause) bool { return bugOf(came) == c.Name }) && causes.GapA == "" {
 			x.Failures = append(x.Failures, failureOf(b, c))

@@ -14,13 +14,11 @@ import (
 
 // locks returns a sentence for each lock of a user or of a library. The name of a built-in lock says it all.
 func (d *Digest) locks() (all []string) {
-	var systems []string
 	runs := map[string][]*RunSummary{}
 	for _, c := range d.Cells {
-		systems = appendNew(systems, c.System)
 		runs[c.System] = append(runs[c.System], c.Runs...)
 	}
-	for _, system := range systems {
+	for _, system := range d.systems() {
 		library, topology, basis := reach(runs[system])
 		name, on := cmp.Or(library, system), ""
 		if name == locks.External {

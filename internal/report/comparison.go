@@ -6,14 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/checker"
 	"lockchaos/internal/engine/results"
-	"lockchaos/internal/report/stats"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/plural"
 )
 
-// Comparison compares two results, A and B: by their cells, their causes, their checks, or their parts.
+// Comparison has the changes between two results, A and B. CompareChecks, NewComparison and CompareCauses only pair
+// their items, and record the failures, gaps and other changes. The headline, the exit code and all formats follow from those.
 type Comparison struct {
 	A, B string // the headline of each set
 	// Changed holds the cells that differ, and Same the cells that do not. Alone holds the cells that
@@ -38,298 +37,132 @@ type Comparison struct {
 	// Revealed counts the failures that only the newer release of chaos could show. They are not new.
 	Revealed int
 
-	byChecks bool
+	pairing  pairing
 	lines    []changeLine // the checks or bugs that have changed
+	gaps     []string     // the reasons beside Gap why a new failure may be hidden
+	remarks  []string     // the last sentences of the headline
 	onRates  string       // says what the rates cannot show
 	unpaired []string     // the locks that only one hammer has
-	// replacement is the lock that has taken the place of another, or "".
-	replacement string
+	// In B, the lock replacement has taken the place of the lock replaced. Otherwise both are "".
+	replaced, replacement string
+}
+
+// pairing says which items of two results a comparison pairs.
+type pairing int
+
+const (
+	byChecks pairing = iota // also by the parts of suites
+	byCells
+	byCauses
+)
+
+// wordsOf has the plural for A and B, the noun for a new failure, and the sentences for no new failure and for no common item.
+var wordsOf = map[pairing]struct{ sides, failure, notWorse, empty string }{
+	byChecks: {"results", "new failure", "Nothing is newly broken.", "Nothing was compared: no check is in both results."},
+	byCells:  {"sets of runs", "test", "Nothing is newly broken.", "Nothing was compared: no test is in both sets."},
+	byCauses: {"searches", "new bug", "There is no new bug.", ""},
 }
 
 // sides has the words for A and B in the output.
 var sides = [2]string{"before", "after"}
 
-// NewComparison compares two sets of runs.
-func NewComparison(a, b *Digest) *Comparison {
-	x := &Comparison{A: a.Headline, B: b.Headline}
-	var others []*Change // changed, without a new problem
-	for _, c := range Changes(a, b) {
-		if c.A != nil && c.B != nil {
-			x.Compared++
-			if stats.Fisher(stats.NewRate(0, c.A.Rate.Of), stats.NewRate(c.B.Rate.Of, c.B.Rate.Of)) > 1-stats.Confidence {
-				x.Few++
-			}
-		}
-		if c.A != nil && b.Missing != "" {
-			x.Missing += max(0, c.A.trials()-c.B.trials())
-		}
-		switch {
-		case (c.A == nil || c.B == nil) && !c.New():
-			x.Alone = append(x.Alone, c)
-		case c.changed() && !c.New():
-			others = append(others, c)
-		case c.changed():
-			x.Changed = append(x.Changed, c)
-		default:
-			x.Same = append(x.Same, c)
-		}
-		if c.New() {
-			x.New++
-			x.Failures = append(x.Failures, c.failure())
-		}
-		if c.B != nil && c.B.Mark == "error" {
-			x.Failed++
-		}
-	}
-	x.Changed = append(x.Changed, others...)
-	return x
-}
-
-// Headline says how many cells were compared, and how many have a new problem.
-func (x *Comparison) Headline() string {
-	if x.Causes != nil {
-		return x.causesHeadline()
-	}
-	if !x.HasCells() {
-		return x.checksHeadline()
-	}
-	if x.Compared == 0 {
-		s := "Nothing was compared: no test is in both sets."
-		if x.New+x.Missing > 0 || x.Gap != "" {
-			s = x.Regressions() + ". No test is in both sets."
-		}
-		return s
-	}
-	return fmt.Sprintf("%s compared, %d the same in both. %s", count(x.Compared, "test"), len(x.Same), x.Regressions())
-}
-
-// Regressions says how many cells have a new problem.
-func (x *Comparison) Regressions() string {
-	broken := 0
-	for _, c := range x.Changed {
-		if c.newlyViolated() {
-			broken++
-		}
-	}
-	var parts []string
-	if broken > 0 {
-		parts = append(parts, "NEWLY BROKEN: "+count(broken, "test"))
-	}
-	if n := x.New - broken; n > 0 {
-		parts = append(parts, "NEWLY NOT AS EXPECTED: "+count(n, "test"))
-	}
-	if x.Missing > 0 {
-		parts = append(parts, fmt.Sprintf("INCONCLUSIVE: the second set lacks %s of the first", count(x.Missing, "result")))
-	}
-	if x.Gap != "" {
-		parts = append(parts, "INCONCLUSIVE: "+clean.Line(x.Gap, maxWords))
-	} else if x.Failed > 0 && parts == nil {
-		parts = append(parts, "INCONCLUSIVE: "+count(x.Failed, "test")+" ended with an error")
-	}
-	return cmp.Or(strings.Join(parts, ", "), "Nothing is newly broken.")
-}
-
-// trials returns the number of trials of a cell. c is nil if the cell was not run.
-func (c *Cell) trials() int {
-	if c == nil {
-		return 0
-	}
-	return c.Rate.Of + c.Unclear
-}
-
-// Notes names some of the cells that exist in only one set, in a line for each set. It also says
-// how many cells had too few trials. It returns "" if there is nothing to note.
-func (x *Comparison) Notes() string {
-	var notes, a, b []string
-	for _, c := range x.Alone {
-		name := clean.Line(fmt.Sprintf("%s × %s, %s", c.System, c.Guard, c.Column), maxName)
-		if c.A == nil {
-			a = append(a, name)
-		} else {
-			b = append(b, name)
-		}
-	}
-	for i, cells := range [][]string{a, b} {
-		if len(cells) > 0 {
-			shown := cells
-			if n := len(cells) - 3; n > 1 {
-				shown = append(cells[:3:3], fmt.Sprintf("%d more", n))
-			}
-			notes = append(notes, fmt.Sprintf("%s: not run in %s: %s.", sides[i], count(len(cells), "test"), strings.Join(shown, "; ")))
-		}
-	}
-	if len(x.Dropped) > 0 {
-		notes = append(notes, "after: not run: "+clean.Line(strings.Join(x.Dropped, "; "), maxWords)+".")
-	}
-	if x.onRates != "" {
-		notes = append(notes, x.onRates)
-	} else if x.Few > 0 {
-		notes = append(notes, "Too few trials to compare how often "+plural.Either(x.Few, "test has a violation", "tests have a violation")+": raise --trials in both sets, to 4 or more.")
-	}
-	return strings.Join(notes, "\n")
-}
-
-// Story describes the result of a cell in one of the sets. c is nil if the cell was not run.
-func (c *Cell) Story() string {
-	if c == nil {
-		return "not run"
-	}
-	s := c.rateWords()
-	if found := strings.Join(c.kinds(), ", "); found != "" {
-		s += "; found: " + found
-	}
-	return s
-}
-
-// Note says whether the cell is newly violated, or whether the change of its rate is significant.
-// It returns "" if the cell exists in only one set and has no new problem.
-func (c *Change) Note() string {
+// Against notes whether the second result is incomplete or inconclusive. It may then hide a new failure.
+func (x *Comparison) Against(b *results.Result) {
+	saidAlready := x.Missing > 0 || x.Causes != nil && x.Causes.GapB != ""
+	open := slices.IndexFunc(b.Checks, func(c results.Check) bool { return c.Status == results.Unanswered })
 	switch {
-	case c.newlyViolated() && c.Significant:
-		return fmt.Sprintf("NEWLY BROKEN, and the change of the rate is significant (p = %.2g)", c.P)
-	case c.newlyViolated():
-		return "NEWLY BROKEN: no trial had a violation before"
-	case c.New():
-		return "NEWLY NOT AS EXPECTED"
-	case c.A == nil || c.B == nil:
-		return ""
-	case c.Significant:
-		return fmt.Sprintf("a SIGNIFICANT change of the rate (Fisher's exact test, p = %.2g, corrected for the number of tests)", c.P)
-	case c.P <= 1-stats.Confidence:
-		return fmt.Sprintf("not significant: p = %.2g alone, but with this many tests it can be chance", c.P)
+	case saidAlready:
+	case !b.Complete:
+		x.Gap = "the result after (" + b.Gap + ")"
+	case open >= 0 && b.ExitCode != results.ExitExpected:
+		x.Gap = "the result after (no result for " + checkWords(b.Checks[open]) + ")"
 	}
-	return fmt.Sprintf("the change of the rate is not significant (Fisher's exact test, p = %.2g)", c.P)
 }
 
-// Change compares one cell of two sets of runs.
-type Change struct {
-	System, Guard, Column string
-	A, B                  *Cell // nil if the set has no such cell
-	// P is the p-value of Fisher's exact test for the rate of violations.
-	P float64
-	// Significant is set if P is significant at the 5 % level after Holm's correction for the number
-	// of compared cells.
-	Significant bool
+// AddPart adds the comparison of one part of a suite.
+func (x *Comparison) AddPart(title string, part *Comparison) {
+	part.Title = title
+	x.Parts = append(x.Parts, part)
+	x.Compared += part.Compared
+	x.Revealed += part.Revealed
+	for _, f := range part.Failures {
+		f.Part = title
+		x.Failures = append(x.Failures, f)
+	}
 }
 
-// Changes pairs the cells of two digests. The cells of a come first, in their order. If each digest has one lock
-// system that the other lacks, such as two versions of a user's lock, it compares these two.
-func Changes(a, b *Digest) []*Change {
-	type key struct{ system, guard, column string }
-	by := map[key]*Change{}
-	var all []*Change
-	namesA, namesB := a.namesIn(b), map[string]string{}
-	if one, other := a.without(b), b.without(a); len(namesA) == 0 && len(one) == 1 && len(other) == 1 {
-		both := fmt.Sprintf("%s (before) and %s (after)", one[0], other[0])
-		namesA[one[0]], namesB[other[0]] = both, both
+// ExitCode is 1 for a new failure. Otherwise it is 70 if runs of B failed, and 2 if a gap may hide a new failure.
+func (x *Comparison) ExitCode() int {
+	code := results.ExitExpected
+	switch {
+	case len(x.Failures) > 0:
+		code = results.ExitUnexpected
+	case x.Failed > 0:
+		code = results.ExitHarness
+	case x.Missing > 0 || x.Gap != "":
+		code = results.ExitInconclusive
+	case x.Causes != nil:
+		code = x.Causes.ExitCode()
 	}
-	take := func(d *Digest, names map[string]string, put func(*Change, *Cell)) {
-		for _, c := range d.Cells {
-			k := key{cmp.Or(names[c.System], c.System), c.Guard, c.Column}
-			if by[k] == nil {
-				by[k] = &Change{System: k.system, Guard: c.Guard, Column: c.Column, P: 1}
-				all = append(all, by[k])
-			}
-			put(by[k], c)
+	for _, p := range x.Parts {
+		code = results.Worse(code, p.ExitCode())
+	}
+	return code
+}
+
+// Empty reports whether A and B have nothing in common that could be compared.
+func (x *Comparison) Empty() bool {
+	return x.Compared == 0 && x.Causes == nil && !slices.ContainsFunc(x.Parts, func(p *Comparison) bool { return !p.Empty() })
+}
+
+// Headline says what is newly broken, and what may hide a new failure.
+func (x *Comparison) Headline() string {
+	words, alone := x.problems(), x.notCompared()
+	switch {
+	case words != nil:
+	case x.Empty():
+		return wordsOf[x.pairing].empty
+	case len(alone) > 0:
+		words = append(words, "No lock that is in both results has got worse.")
+	default:
+		words = append(words, wordsOf[x.pairing].notWorse)
+	}
+	if x.pairing == byCells {
+		words = slices.Insert(words, 0, fmt.Sprintf("%s compared, %d the same in both.", count(x.Compared, "test"), len(x.Same)))
+	}
+	if x.Revealed > 0 {
+		words = append(words, "A newer release of chaos has revealed "+count(x.Revealed, "failure")+" that the earlier result could not show.")
+	}
+	if len(alone) > 0 {
+		words = append(words, "Not compared, because only one result has "+plural.Word(len(alone), "it", "them")+": "+clean.Line(strings.Join(alone, "; "), maxWords)+".")
+	}
+	return strings.Join(append(words, x.remarks...), " ")
+}
+
+// problems has a sentence for each kind of new failure, and for each gap.
+func (x *Comparison) problems() (words []string) {
+	unexpected := len(slices.DeleteFunc(slices.Clone(x.Changed[:x.New]), (*Change).newlyViolated))
+	if n := len(x.Failures) - unexpected; n > 0 {
+		words = append(words, "NEWLY BROKEN: "+count(n, wordsOf[x.pairing].failure)+".")
+	}
+	if unexpected > 0 {
+		words = append(words, "NEWLY NOT AS EXPECTED: "+count(unexpected, "test")+".")
+	}
+	var open []string
+	for _, p := range x.Parts {
+		if code := p.ExitCode(); code != results.ExitExpected && code != results.ExitUnexpected {
+			open = append(open, p.Title)
 		}
 	}
-	take(a, namesA, func(x *Change, c *Cell) { x.A = c })
-	take(b, namesB, func(x *Change, c *Cell) { x.B = c })
-	var tested []*Change
-	for _, x := range all {
-		if x.A != nil && x.B != nil {
-			x.P = stats.Fisher(x.A.Rate, x.B.Rate)
-			tested = append(tested, x)
+	for _, gap := range append(slices.Clone(x.gaps), cmp.Or(strings.Join(open, "; "), x.Gap)) {
+		if gap != "" {
+			words = append(words, "INCONCLUSIVE: "+clean.Line(gap, maxWords)+".")
 		}
 	}
-	slices.SortStableFunc(tested, func(x, y *Change) int { return cmp.Compare(x.P, y.P) })
-	for i, x := range tested { // Holm's method stops at the first cell that is not significant
-		if x.P*float64(len(tested)-i) > 1-stats.Confidence {
-			break
-		}
-		x.Significant = true
-	}
-	return all
+	return words
 }
 
-// namesIn maps each lock system of d to its name in another digest, if the same command has another name there.
-func (d *Digest) namesIn(other *Digest) map[string]string {
-	names, theirs := map[string]string{}, other.systemsByLock()
-	for lock, system := range d.systemsByLock() {
-		if name := theirs[lock]; name != "" && name != system {
-			names[system] = name
-		}
-	}
-	return names
-}
-
-// systemsByLock returns the lock system for each value of --lock, in each world.
-func (d *Digest) systemsByLock() map[[2]string]string {
-	systems := map[[2]string]string{}
-	for _, q := range d.Questions {
-		for _, c := range q.Cells {
-			if t := c.Shown; t != nil && t.Lock != "" {
-				systems[[2]string{t.Lock, t.World}] = c.System
-			}
-		}
-	}
-	return systems
-}
-
-// without returns the lock systems of d that are not in another digest.
-func (d *Digest) without(other *Digest) []string {
-	var names []string
-	for _, c := range d.Cells {
-		if !slices.ContainsFunc(other.Cells, func(x *Cell) bool { return x.System == c.System }) {
-			names = appendNew(names, c.System)
-		}
-	}
-	return names
-}
-
-// New reports whether the cell has a new problem. Either it is newly violated, or it had no unexpected result in A
-// and now fails: with a violation, or with another finding that A lacks, such as a lock that nobody can get.
-func (c *Change) New() bool {
-	newlyUnexpected := c.B != nil && c.B.Unexpected && (c.A == nil || !c.A.Unexpected)
-	return c.newlyViolated() || newlyUnexpected && (c.B.Mark == violated || c.failsWithNewFinding())
-}
-
-func (c *Change) failsWithNewFinding() bool {
-	isNew := func(kind string) bool { return c.A == nil || !slices.Contains(c.A.kinds(), kind) }
-	return slices.ContainsFunc(c.B.Runs, (*RunSummary).fails) && slices.ContainsFunc(c.B.kinds(), isNew)
-}
-
-// fails reports whether a run is proved to differ from its scenario.
-func (t *RunSummary) fails() bool {
-	return t.ExitCode() == results.ExitUnexpected || t.ExitCode() == results.ExitAvailability
-}
-
-const violated = string(checker.Violated)
-
-// newlyViolated reports whether the cell is violated in some trial of B, but in none of A.
-func (c *Change) newlyViolated() bool {
-	return c.A != nil && c.B != nil && c.A.Rate.Of > 0 && c.A.Mark != violated && c.B.Mark == violated
-}
-
-// changed reports whether the cell differs between the two sets.
-func (c *Change) changed() bool {
-	return c.A == nil || c.B == nil || c.A.Mark != c.B.Mark || c.A.Rate.N*c.B.Rate.Of != c.B.Rate.N*c.A.Rate.Of ||
-		c.A.Unexpected != c.B.Unexpected || !slices.Equal(c.A.kinds(), c.B.kinds())
-}
-
-// kinds returns the kinds of findings in all trials of a cell.
-func (c *Cell) kinds() []string {
-	all := slices.Clone(c.found)
-	for _, t := range c.Runs {
-		if t.Verdict == nil {
-			continue
-		}
-		for _, f := range t.Verdict.Findings {
-			if f.ID != checker.NoConclusion && !f.Excused {
-				all = append(all, f.Kind())
-			}
-		}
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
+// onlyIn returns the values that the others lack.
+func onlyIn(values, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(values), func(v string) bool { return slices.Contains(others, v) })
 }

@@ -22,7 +22,7 @@ func (x *Comparison) Write(w io.Writer, format string) error {
 
 // answer has all that compare says.
 func (x *Comparison) answer() document.Document {
-	d := document.Document{Title: "Lock chaos: a comparison of two " + x.Sides(), Blocks: x.blocks("")}
+	d := document.Document{Title: "Lock chaos: a comparison of two " + wordsOf[x.pairing].sides, Blocks: x.blocks("")}
 	for _, p := range x.Parts {
 		d.Blocks = append(d.Blocks, p.blocks("In "+prose.Titled(p.Title)+": ")...)
 	}
@@ -43,7 +43,7 @@ func (x *Comparison) blocks(lead string) []document.Block {
 	}
 	all = append(all, document.Paragraphs(document.Aside, strings.Split(x.Notes(), "\n")...)...) // a long table may be cut off
 	all = append(all, cellsTable(x.Changed), same)
-	if x.HasCells() {
+	if x.pairing == byCells {
 		all = append(all, document.Details{From: document.Page, Blocks: document.Paragraphs(document.Aside, method)})
 	}
 	return all

@@ -25,7 +25,7 @@ func (x *Comparison) compareRates(a, b *results.Result) {
 	var paired []results.Rate
 	fewest := rise.Enough
 	for _, now := range b.Rates {
-		i := slices.IndexFunc(a.Rates, func(r results.Rate) bool { return r.Name == now.Name })
+		i := slices.IndexFunc(a.Rates, func(r results.Rate) bool { return r.Name == x.formerName(now.Name, now.Lock) })
 		if i < 0 {
 			continue
 		}
@@ -54,7 +54,7 @@ func (x *Comparison) listRevealedRates(a, b *results.Result) {
 	}
 	x.onRates = "The two results come from releases with different faults, so their rates were not compared."
 	for _, now := range b.Rates {
-		brokeBefore := slices.ContainsFunc(a.Rates, func(was results.Rate) bool { return was.Name == now.Name && was.Broken > 0 })
+		brokeBefore := slices.ContainsFunc(a.Rates, func(was results.Rate) bool { return was.Name == x.formerName(now.Name, now.Lock) && was.Broken > 0 })
 		if a.Method < b.Method && now.Broken > 0 && now.OfRounds == "" && !brokeBefore && !slices.Contains(x.unpaired, now.Lock) {
 			words := fmt.Sprintf("%d of %d trials violated mutual exclusion", now.Broken, now.Faults)
 			x.list(sizeOfOutcome, revealed+": "+checkWords(results.Check{Name: now.Name, Words: words}))
@@ -109,7 +109,7 @@ func (x *Comparison) tellRate(b *results.Result, r results.Rate, p rise.Pair, ha
 // compareCells reports each changed setting, and each staged fault whose outcome has changed.
 func (x *Comparison) compareCells(a, b *results.Result) {
 	for _, now := range b.Cells {
-		i, isSetting := slices.IndexFunc(a.Cells, func(c results.Check) bool { return c.Name == now.Name }), now.Lock == ""
+		i, isSetting := slices.IndexFunc(a.Cells, func(c results.Check) bool { return c.Name == x.formerName(now.Name, now.Lock) }), now.Lock == ""
 		if i < 0 || !isSetting && a.Method != b.Method {
 			continue
 		}
@@ -129,8 +129,7 @@ func (x *Comparison) compareCells(a, b *results.Result) {
 }
 
 func valuesOnlyIn(values, others []string) string {
-	own := slices.DeleteFunc(slices.Clone(values), func(v string) bool { return slices.Contains(others, v) })
-	return cmp.Or(strings.Join(own, " and "), "the default")
+	return cmp.Or(strings.Join(onlyIn(values, others), " and "), "the default")
 }
 
 func hasRandomFaults(r *results.Result) bool {
@@ -141,7 +140,7 @@ func hasRandomFaults(r *results.Result) bool {
 // than chance explains.
 func (x *Comparison) compareOutages(a, b *results.Result) {
 	for _, now := range b.Outages {
-		i := slices.IndexFunc(a.Outages, func(o results.Outages) bool { return o.Name == now.Name })
+		i := slices.IndexFunc(a.Outages, func(o results.Outages) bool { return o.Name == x.formerName(now.Name, now.Lock) })
 		if i < 0 || a.Method != b.Method {
 			continue
 		}

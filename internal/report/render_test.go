@@ -276,13 +276,13 @@ func TestNewlyUnexpected(t *testing.T) {
 		a, b []*results.Saved
 		want string
 	}{
-		{"worse", documented, worse, "NEWLY NOT AS EXPECTED: 1 test"},
+		{"worse", documented, worse, "NEWLY NOT AS EXPECTED: 1 test."},
 		{"the same", worse, worse, "Nothing is newly broken."},
 		{"mended", worse, documented, "Nothing is newly broken."},
-		{"added", documented, append(documented, added...), "NEWLY NOT AS EXPECTED: 1 test"},
+		{"added", documented, append(documented, added...), "NEWLY NOT AS EXPECTED: 1 test."},
 	} {
-		if x := NewComparison(NewDigest(c.a), NewDigest(c.b)); x.Regressions() != c.want || (x.New > 0) != (c.want[0] == 'N' && c.want[1] == 'E') {
-			t.Errorf("%s: %s, %d new", c.what, x.Regressions(), x.New)
+		if x := NewComparison(NewDigest(c.a), NewDigest(c.b)); !strings.HasSuffix(x.Headline(), " the same in both. "+c.want) || (x.New > 0) != (c.want[0] == 'N' && c.want[1] == 'E') {
+			t.Errorf("%s: %s, %d new", c.what, x.Headline(), x.New)
 		}
 	}
 }

@@ -10,41 +10,23 @@ import (
 
 // This file pairs the locks of two hammers.
 
-func locksOnlyIn(r, other *results.Result) []string {
-	return slices.DeleteFunc(slices.Clone(r.Locks), func(l string) bool { return slices.Contains(other.Locks, l) })
-}
-
-// pairLocks returns a with the names of b, if b has replaced exactly one of its locks. Otherwise it notes the locks
-// that only one result has.
-func (x *Comparison) pairLocks(a, b *results.Result) *results.Result {
-	gone, added := locksOnlyIn(a, b), locksOnlyIn(b, a)
+// pairLocks notes that b has replaced exactly one lock of a. Otherwise it notes the locks that only one result has.
+func (x *Comparison) pairLocks(a, b *results.Result) {
+	gone, added := onlyIn(a.Locks, b.Locks), onlyIn(b.Locks, a.Locks)
 	if len(gone) != 1 || len(added) != 1 {
 		x.unpaired = slices.Concat(gone, added)
-		return a
+		return
 	}
-	x.list(sizeOfSetting, fmt.Sprintf("replaced: %s by %s", gone[0], added[0]))
-	x.replacement = added[0]
-	rename := func(name, lock *string) {
-		if *lock == gone[0] {
-			*name, *lock = added[0]+strings.TrimPrefix(*name, gone[0]), added[0]
-		}
+	x.replaced, x.replacement = gone[0], added[0]
+	x.list(sizeOfSetting, fmt.Sprintf("replaced: %s by %s", x.replaced, x.replacement))
+}
+
+// formerName returns the name that A has for a check, cell, rate or outage of B.
+func (x *Comparison) formerName(name, lock string) string {
+	if x.isReplaced(lock) {
+		return x.replaced + strings.TrimPrefix(name, lock)
 	}
-	same := *a
-	same.Checks, same.Rates, same.Outages = slices.Clone(a.Checks), slices.Clone(a.Rates), slices.Clone(a.Outages)
-	same.Cells = slices.Clone(a.Cells)
-	for i := range same.Cells {
-		rename(&same.Cells[i].Name, &same.Cells[i].Lock)
-	}
-	for i := range same.Checks {
-		rename(&same.Checks[i].Name, &same.Checks[i].Lock)
-	}
-	for i := range same.Rates {
-		rename(&same.Rates[i].Name, &same.Rates[i].Lock)
-	}
-	for i := range same.Outages {
-		rename(&same.Outages[i].Name, &same.Outages[i].Lock)
-	}
-	return &same
+	return name
 }
 
 func (x *Comparison) isReplaced(lock string) bool { return lock != "" && lock == x.replacement }

@@ -41,13 +41,13 @@ func Compare(a, b *results.Result, runsOf func(*results.Result) (*report.Digest,
 	return x, nil
 }
 
-// findEvidence gives each failure of a part its page, within the folder of the whole result. The page of a hammer or a
-// search explains a failure better than that of one run.
+// findEvidence gives each failure of a part its page, within the folder of the whole result. Only the runs of scenarios
+// stand alone. For other kinds, the page of the result explains a failure better than that of one run.
 func findEvidence(failures []report.Failure, part, whole *results.Result) {
 	for i, f := range failures {
 		file := filepath.Join(part.Dir, cmp.Or(part.Page, results.ResultFile))
 		ofRun := filepath.Join(f.Dir, page.File)
-		if f.Dir != "" && part.Kind != results.KindHammer && part.Kind != results.KindExplore && results.Regular(ofRun) == nil {
+		if f.Dir != "" && part.Kind == results.KindRun && results.Regular(ofRun) == nil {
 			file = ofRun
 		}
 		if within, err := filepath.Rel(whole.Dir, file); err == nil && whole.Dir != "" { // gathered results have no folder
