@@ -28,6 +28,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
+	"lockchaos/internal/report/progress"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -78,7 +79,7 @@ func (c *hammered) Run(ctx context.Context, batch runner.Batch, progress io.Writ
 // running returns the test before its first round.
 func (c *hammered) running(t *testing.T, batch runner.Batch) *test {
 	c.with(&Result{Dir: batch.Dir, counts: c.emptyResult()})
-	meter := c.newMeter(c.result, batch, io.Discard, 0)
+	meter := &meter{display: progress.New(io.Discard, 0, progress.Timed)}
 	t.Cleanup(meter.forget)
 	return &test{Plan: c.Plan, batch: batch, result: c.Result, meter: meter}
 }

@@ -106,11 +106,12 @@ func TestALogCorrectsItsEstimate(t *testing.T) {
 		var log strings.Builder
 		m, record := followed(t, &log, 0, progress.Timed, round{length: 100 * time.Second, faults: []plan.Fault{{Kind: catalogue.Pause, At: 10 * time.Second}, {Kind: catalogue.Crash, At: 40 * time.Second}}})
 		record(pauseBegins)
+		time.Sleep(100 * time.Millisecond) // so that no line is due at the instant of a refresh
 		m.start(nil)
 		time.Sleep(91 * time.Second) // the second fault never begins
 		m.stop()
 		const fault = " Fault: the holder is paused.\n"
-		if want := "30 % done, about 70 s left." + fault + "41 % done, about 85 s left." + fault + "42 % done, about 2 min left." + fault; log.String() != want {
+		if want := "29 % done, about 70 s left." + fault + "41 % done, about 85 s left." + fault + "42 % done, about 2 min left." + fault; log.String() != want {
 			t.Errorf("got\n%s\nexpected\n%s", &log, want)
 		}
 	})
