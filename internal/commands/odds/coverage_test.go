@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/engine/distribution"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -28,7 +27,7 @@ func TestCoverage(t *testing.T) {
 					all[i] = time.Duration(truth.Above(1-r.Float64()) * float64(time.Second))
 				}
 				var err error
-				if m.Work, err = distribution.Measured(all); err != nil {
+				if m.Work, err = lawOf(all); err != nil {
 					t.Fatal(err)
 				}
 			}

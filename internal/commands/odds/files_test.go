@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lockchaos/internal/engine/distribution"
+	"lockchaos/internal/engine/distribution/measured"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -95,7 +96,7 @@ func TestCoverageOfHardLaws(t *testing.T) {
 			for i := range all {
 				all[i] = time.Duration(c.draw(r) * float64(time.Second))
 			}
-			work, err := distribution.Measured(all)
+			work, err := lawOf(all)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -108,4 +109,12 @@ func TestCoverageOfHardLaws(t *testing.T) {
 			t.Fail()
 		}
 	}
+}
+
+func lawOf(values []time.Duration) (distribution.Law, error) {
+	t := &measured.Times{}
+	for _, v := range values {
+		t.Values = append(t.Values, v.Seconds())
+	}
+	return distribution.Of(t)
 }

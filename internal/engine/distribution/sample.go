@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sort"
-	"time"
 
 	"lockchaos/internal/engine/distribution/measured"
 	"lockchaos/internal/text/input"
@@ -143,15 +142,6 @@ func (s *Sample) inBucket(k int) float64 {
 		}
 	}
 	return 0
-}
-
-// Measured returns the law of measured values.
-func Measured(values []time.Duration) (Law, error) {
-	t := &measured.Times{Values: make([]float64, len(values))}
-	for i, v := range values {
-		t.Values[i] = v.Seconds()
-	}
-	return Of(t)
 }
 
 // gaps draws the sum of n exponential gaps, by the method of Marsaglia and Tsang. gonum's distuv has it
