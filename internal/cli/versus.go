@@ -107,8 +107,8 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	batch.Jobs, batch.Root = f.Jobs.Or(batch.Jobs), f.results
 	batch.Canary = standard.canary
 	batch.Progress = runner.NoProgress{}
-	if width, _ := show.Terminal(progress); f.verbose {
-		batch.Progress = report.NewProgress(progress, false, width, true)
+	if f.verbose {
+		batch.Progress = report.NewProgress(progress, show.Columns(progress), true)
 	}
 	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error {
 		r := call.Heading(c.Describe(), call.Of(results.KindVersus, f.flags))

@@ -17,7 +17,6 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/engine/scenario/scenarios"
-	"lockchaos/internal/report"
 )
 
 // asPlayer is an environment variable that makes the test binary run as the simulator's child
@@ -67,7 +66,7 @@ func saveRuns(t *testing.T, root, suite string, more ...string) string {
 	batch := runner.Batch{
 		World: runner.Simulated, WorldName: scenario.Simulation, Around: func(f func()) { vtime.Bubble(t, f) }, Suite: suite,
 		Scenarios: all, Guards: []string{"none", "fence"}, Trials: 1, Jobs: 1, Seed: experiment.DefaultSeed,
-		Root: root, Machine: results.ThisMachine("simulated"), Progress: report.NewProgress(nowhere{}, false, 100, false),
+		Root: root, Machine: results.ThisMachine("simulated"), Progress: runner.NoProgress{},
 	}
 	dir, done, err := batch.Run(t.Context())
 	if err != nil || len(more) == 0 && len(done) != 3 {
@@ -80,7 +79,3 @@ func saveRuns(t *testing.T, root, suite string, more ...string) string {
 	}
 	return filepath.Base(dir)
 }
-
-type nowhere struct{}
-
-func (nowhere) Write(p []byte) (int, error) { return len(p), nil }

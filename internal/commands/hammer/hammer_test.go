@@ -29,6 +29,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
+	"lockchaos/internal/report/progress"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -94,8 +95,8 @@ func (c *hammered) Run(ctx context.Context, batch runner.Batch, progress io.Writ
 // running returns the test before its first round.
 func (c *hammered) running(t *testing.T, batch runner.Batch) *test {
 	c.with(&Result{Dir: batch.Dir, counts: c.emptyResult()})
-	meter := startMeter(nil, c.result, estimate{}, io.Discard, 0)
-	t.Cleanup(meter.stop)
+	meter := &meter{display: progress.New(io.Discard, 0, progress.Timed)}
+	t.Cleanup(meter.forget)
 	return &test{Plan: c.Plan, batch: batch, result: c.Result, meter: meter}
 }
 
@@ -699,12 +700,5 @@ func TestFencedIsTheFenceThatChecksReads(t *testing.T) {
 		if _, err := newPlan(o); err == nil || !strings.Contains(err.Error(), "listed twice") {
 			t.Errorf("%s: %v", name, err)
 		}
-	}
-}
-
-func TestOverdueWorkIsNotAboutToEnd(t *testing.T) {
-	e := estimate{planned: time.Minute, isWaiting: true, began: time.Now()}
-	if left := e.left(e.began.Add(3 * time.Minute)); left != 2*time.Minute {
-		t.Errorf("two minutes late, %s are left", left)
 	}
 }
