@@ -32,6 +32,7 @@ import (
 
 type hammerFlags struct {
 	runFlags
+	locks    []string // those of --locks and --lock
 	ownRedis stagingFlags
 }
 
@@ -92,9 +93,10 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Plan
 		caller.Beside = len(e.Locks.Value)
 	}
 	var err error
-	if e.Locks.Value, err = f.columnsOf(e.Locks.Value); err != nil {
+	if f.locks, err = f.columnsOf(e.Locks.Value); err != nil {
 		return nil, err
 	}
+	e.Locks.Value = f.locks
 	c, err := hammer.New(e, caller)
 	if err != nil {
 		return nil, err
@@ -114,7 +116,7 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Plan
 }
 
 func (f hammerFlags) hammer(ctx context.Context, c *hammer.Plan, out io.Writer) error {
-	if err := missingPrograms(f.Locks.Value); err != nil {
+	if err := missingPrograms(f.locks); err != nil {
 		return err
 	}
 	log.SetOutput(io.Discard) // the simulated libraries report each connection

@@ -108,7 +108,7 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	batch.Canary = standard.canary
 	batch.Progress = runner.NoProgress{}
 	if f.verbose {
-		batch.Progress = report.NewProgress(progress, show.Columns(progress), true)
+		batch.Progress = report.NewProgress(progress, 0, true)
 	}
 	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error {
 		r := call.Heading(c.Describe(), call.Of(results.KindVersus, f.flags))

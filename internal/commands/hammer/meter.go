@@ -38,13 +38,13 @@ type meter struct {
 
 // newMeter says how long the call takes. r has its rows.
 func (p *Plan) newMeter(r *tally.Result, batch runner.Batch, to io.Writer, columns int) *meter {
-	rounds, year := p.mode.duration(batch), p.expectedYear()
-	m := &meter{pace: progress.Timed, work: progress.Work{Planned: rounds.Seconds(), After: year}, before: r.Copy(), invites: r.Staging != nil}
+	rounds, after := p.mode.duration(batch), p.expectedYear()+p.expectedSearch(batch)
+	m := &meter{pace: progress.Timed, work: progress.Work{Planned: rounds.Seconds(), After: after}, before: r.Copy(), invites: r.Staging != nil}
 	if batch.IsSimulated() {
 		m.pace = progress.Simulated
 	}
 	if m.display = progress.New(to, columns, m.pace); m.pace == progress.Timed {
-		m.display.Log(answer.Takes(rounds+year, p.timeForSlowClient()))
+		m.display.Log(answer.Takes(rounds+after, p.timeForSlowClient()))
 	}
 	return m
 }
@@ -102,15 +102,15 @@ func (m *meter) expectControls(length time.Duration) {
 	}
 }
 
-// followYear shows the simulation of the estimate, of whose guessed time some is done.
-func (m *meter) followYear(lock string, done, guessed time.Duration) {
+// followSimulation shows a step of whose guessed time some is done.
+func (m *meter) followSimulation(step string, done, guessed time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.pace != progress.Guessed {
 		m.pace = progress.Guessed
 		m.display.Begin(m.pace)
 	}
-	m.step = "Simulating the annual estimate of " + lock + "."
+	m.step = step
 	m.work = progress.Work{Done: done.Seconds(), Planned: guessed.Seconds(), After: m.later}
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"lockchaos/internal/commands/hammer/confirm"
@@ -17,6 +18,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/plural"
 	"lockchaos/workloads/workload"
 )
 
@@ -130,6 +132,9 @@ func (m *searched) duration(batch runner.Batch) time.Duration {
 
 func (m *searched) play(ctx context.Context, t *test) (err error) {
 	batch := t.batch
+	if batch.IsSimulated() {
+		batch.Jobs = m.processors()
+	}
 	t.batch, t.result.WhyUnscripted = m.forTrials(batch), m.whyUnscripted
 	if m.kinds != nil {
 		err = m.scripted.play(ctx, t)
@@ -164,14 +169,45 @@ func (m *searched) rowsOfAll(t *test) (rows []*tally.Row) {
 	return rows
 }
 
+// laterRounds is about how many times the guards and the repeats take the time of the first round of a search.
+const laterRounds = 2
+
+// expectedSearch is a first guess for the meter.
+func (p *Plan) expectedSearch(batch runner.Batch) time.Duration {
+	if p.Search() == nil {
+		return 0
+	}
+	return guessOf(p.Search().Simulated()) + (1+laterRounds)*confirm.Length(p.Search(), batch)
+}
+
+func guessOf(cells []*search.Cell) (sum time.Duration) {
+	for _, c := range cells {
+		sum += c.Guess()
+	}
+	return sum / time.Duration(runtime.GOMAXPROCS(0))
+}
+
+// simulate searches the cells that the simulation has.
+func (m *searched) simulate(ctx context.Context, t *test) error {
+	const step = "Searching for failures in the simulation."
+	cells, bubble := m.ways.Simulated(), m.request.Bubble
+	if t.batch.IsSimulated() {
+		bubble = t.batch.Around
+	}
+	var done atomic.Int64
+	planned := guessOf(cells)
+	return onAllProcessors(ctx, runtime.GOMAXPROCS(0), cells, func(c *search.Cell) error {
+		t.meter.followSimulation(step, time.Duration(done.Load()), planned)
+		defer done.Add(int64(guessOf([]*search.Cell{c})))
+		return c.Simulate(ctx, bubble)
+	})
+}
+
 // playWays searches in the simulation, and runs the chosen ways.
 func (m *searched) playWays(ctx context.Context, t *test, batch runner.Batch) (err error) {
-	planned, bubble := m.ways.Scenarios(), m.request.Bubble
-	if batch.IsSimulated() {
-		bubble = batch.Around
-	}
-	t.meter.followWait("Searching for failures in the simulation.", 0)
-	unfinished := onAllProcessors(ctx, runtime.GOMAXPROCS(0), m.ways.Simulated(), func(c *search.Cell) error { return c.Simulate(ctx, bubble) })
+	planned, later := m.ways.Scenarios(), (1+laterRounds)*confirm.Length(m.ways, batch)
+	t.meter.expectLater(later)
+	unfinished := m.simulate(ctx, t)
 	isRefused := func(s *scenario.Scenario) bool { // by the world
 		isSame := func(other *scenario.Scenario) bool { return other.Name == s.Name }
 		return slices.ContainsFunc(planned, isSame) && !slices.ContainsFunc(batch.Scenarios, isSame)
@@ -179,12 +215,14 @@ func (m *searched) playWays(ctx context.Context, t *test, batch runner.Batch) (e
 	batch.Scenarios = slices.DeleteFunc(m.ways.Scenarios(), isRefused)
 	rounds, r := confirm.New(m.ways), t.result
 	r.Searched, err = rounds.Run(ctx, batch, func(runs int, length time.Duration) {
-		t.meter.followWait(fmt.Sprintf("Confirming the worst cases in %d runs.", runs), length)
+		later = max(0, later-length)
+		t.meter.expectLater(later)
+		t.meter.followWait("Confirming the worst cases in "+plural.Count(runs, "run")+".", length)
 	})
 	if batch.IsSimulated() && !m.request.KeepRuns.Value && len(r.Searched) > 0 {
-		var kept error
-		r.Searched, kept = rounds.Trim(batch.Dir, r.Searched)
-		err = errors.Join(err, kept)
+		var untrimmed error
+		r.Searched, untrimmed = rounds.Trim(batch.Dir, r.Searched)
+		err = errors.Join(err, untrimmed)
 	}
 	return cmp.Or(err, unfinished)
 }

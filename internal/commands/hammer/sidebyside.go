@@ -72,7 +72,7 @@ func (m *scripted) playSideBySide(ctx context.Context, t *test) error {
 	}
 	batch := t.batch
 	batch.Jobs, batch.Gate = m.runsAtOnce(m.settings.Workers, inTable), m.gate()
-	t.meter.expectLater(m.expectedYear())
+	t.meter.expectLater(m.expectedYear() + m.expectedSearch(t.batch))
 	t.meter.followWait(fmt.Sprintf("Running %d trials in parallel.", len(jobs)), length)
 	return t.runAndCount(ctx, batch, jobs)
 }

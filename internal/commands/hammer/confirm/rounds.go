@@ -49,7 +49,7 @@ func (t *Rounds) shareWeakGuard() {
 }
 
 // Run plays all rounds, and returns each try. Before each round, it tells begin the number of its runs, and their
-// time on real servers.
+// expected time.
 func (t *Rounds) Run(ctx context.Context, batch runner.Batch, begin func(runs int, length time.Duration)) ([]*results.Assessment, error) {
 	gate := load.NewGate()
 	fewest := min(batch.Jobs, 2*runtime.NumCPU()) // this many runs go on however busy the machine is
@@ -68,7 +68,7 @@ func (t *Rounds) Run(ctx context.Context, batch runner.Batch, begin func(runs in
 			}
 		}
 		if len(runs) > 0 {
-			begin(len(runs), length(runs, batch.Jobs))
+			begin(len(runs), length(runs, batch))
 		}
 		return round
 	})
@@ -76,21 +76,25 @@ func (t *Rounds) Run(ctx context.Context, batch runner.Batch, begin func(runs in
 	return done, err
 }
 
-// Length estimates the time on real servers of a run for each cell.
-func (t *Rounds) Length(atOnce int) time.Duration {
+// Length estimates the time of the first round.
+func Length(p *search.Plan, batch runner.Batch) time.Duration {
 	var runs []*run
-	for _, c := range t.cells {
-		runs = append(runs, c.runs[0])
+	for _, c := range p.Cells {
+		runs = append(runs, &run{attempt: c.Attempts[0]})
 	}
-	return length(runs, atOnce)
+	return length(runs, batch)
 }
 
-func length(runs []*run, atOnce int) time.Duration {
+func length(runs []*run, batch runner.Batch) time.Duration {
+	const ofSimulatedRun = 30 * time.Millisecond
+	if batch.IsSimulated() {
+		return time.Duration(len(runs)) * ofSimulatedRun
+	}
 	var sum, longest time.Duration
 	for _, r := range runs {
 		sum, longest = sum+r.takes(), max(longest, r.takes())
 	}
-	return max(longest, sum/time.Duration(atOnce)+longest/2)
+	return max(longest, sum/time.Duration(batch.Jobs)+longest/2)
 }
 
 // cellsToRun returns the cells, and after each failed one the proof of its remedy.

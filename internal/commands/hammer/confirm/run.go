@@ -65,7 +65,7 @@ func (r *run) again() bool {
 func (r *run) takes() time.Duration {
 	const start = time.Second
 	s := r.attempt.Settings
-	if r.scenario.Lock.Watchdog {
+	if r.attempt.Scenario.Lock.Watchdog {
 		return start + s.Lasts() + s.TTL
 	}
 	return start + s.TTL + 2*s.Cycle()

@@ -149,9 +149,9 @@ func TestAllLocksGetTheSameHolder(t *testing.T) {
 	}
 }
 
-func TestHeaviestSearchComesFirst(t *testing.T) {
+func TestSlowestSearchComesFirst(t *testing.T) {
 	all := planned(t, Defaults(), scenario.Local, "paused split", "single", "sentinel:hardened", "etcd").Simulated()
-	if len(all) != 4 || all[0].Weight() != splitsWeight || all[3].Weight() != 1 {
+	if len(all) != 4 || all[0].Fault != catalogue.Partition || all[3].Lock.Name != "single" {
 		t.Errorf("%d cells, and the first is %s", len(all), all[0].Attempts[0].Scenario.Name)
 	}
 }

@@ -6,34 +6,30 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"lockchaos/checker"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/report/stats"
 )
 
-// The weights estimate the time of a search, in cells of a single server.
-const (
-	cellWeight   = 3
-	splitsWeight = 100 // a remedy for Sentinel must pass each split
-)
-
-// Weight estimates the time of Simulate.
-func (c *Cell) Weight() int {
+// Guess returns about how long Simulate takes on a quiet machine.
+func (c *Cell) Guess() time.Duration {
+	const ofOneServer = 50 * time.Millisecond
 	switch {
 	case c.row.Fault == catalogue.Partition && c.lock.Changed && c.lock.System.Sentinels > 0:
-		return splitsWeight
+		return 100 * ofOneServer // a remedy for Sentinel must pass each split
 	case c.lock.Servers > 1:
-		return cellWeight
+		return 3 * ofOneServer
 	}
-	return 1
+	return ofOneServer
 }
 
-// Simulated returns the cells that the simulation has. The heaviest come first, so that all processors end at about the
+// Simulated returns the cells that the simulation has. The slowest come first, so that all processors end at about the
 // same time.
 func (p *Plan) Simulated() []*Cell {
 	all := slices.DeleteFunc(slices.Clone(p.Cells), func(c *Cell) bool { return !c.isSimulated() })
-	slices.SortStableFunc(all, func(a, b *Cell) int { return cmp.Compare(b.Weight(), a.Weight()) })
+	slices.SortStableFunc(all, func(a, b *Cell) int { return cmp.Compare(b.Guess(), a.Guess()) })
 	return all
 }
 
