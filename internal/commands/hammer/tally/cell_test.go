@@ -2,6 +2,7 @@ package tally
 
 import (
 	"testing"
+	"time"
 
 	"lockchaos/checker/trial"
 	"lockchaos/internal/engine/catalogue"
@@ -60,6 +61,29 @@ func TestAStuckFenceHidesOnlyTheWork(t *testing.T) {
 		cell := (&Lock{Rows: []*Row{{Counts: Counts{Trials: c.trials}}}}).Cell(catalogue.Crash)
 		if cell.Worst() != c.outcome || cell.WorstWork() != c.work {
 			t.Errorf("%s: %s, and for the work %s", name, cell.Worst(), cell.WorstWork())
+		}
+	}
+}
+
+func TestACellShowsItsLongestOutage(t *testing.T) {
+	if got := (Cell{{N: 1, Longest: time.Minute}, {N: 1, Longest: time.Second}}).Longest(); got != time.Minute {
+		t.Error(got)
+	}
+}
+
+func TestARowIsStuckWithoutAStuckTrial(t *testing.T) {
+	if c := (Counts{Stuck: &Problem{}}); !c.IsStuck() {
+		t.Error("it is not stuck")
+	}
+}
+
+func TestOnlyTwoHoldersExcuseAnUntestedVariant(t *testing.T) {
+	for outcome, want := range map[trial.Outcome]bool{trial.Held: true, trial.Down: true, trial.Broke: false} {
+		tried := usual(outcome)
+		tried.Kind = catalogue.WakingMaster.Of.Name
+		l := &Lock{Rows: []*Row{{Counts: Counts{Trials: Cell{{Trial: tried, N: 1}}}}}}
+		if got := l.isUntested(catalogue.WakingMaster); got != want {
+			t.Errorf("beside %s, untested is %t", outcome, got)
 		}
 	}
 }
