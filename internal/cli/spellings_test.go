@@ -15,6 +15,7 @@ import (
 	"lockchaos/internal/commands/explore/search"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 )
@@ -137,7 +138,7 @@ func TestSpellingsOfAnAdapter(t *testing.T) {
 			if s.nodes != "" {
 				texts, err = column.OnNodes(texts, s.nodes)
 			}
-			columns, errOfHammer := column.Parse(texts, column.Settings{TTL: time.Second})
+			columns, errOfHammer := column.Parse(texts, experiment.Servers{TTL: experiment.Given(time.Second)})
 			text, errOfFlags := chooseLock(s.lock, nil, s.nodes)
 			l, errOfRun := scenario.ParseLock(text)
 			nodes, _ := strconv.Atoi(s.nodes)
