@@ -40,7 +40,8 @@ func (t table) downCauses(l *tally.Lock) (all []outageCause) {
 	for _, k := range t.r.Kinds() {
 		down := l.Cell(k).WithWork(trial.Down)
 		causes := down.Sum().Causes
-		if l.Service(k).NeedsRemedy() || causes == nil {
+		isExplained := causes == nil && l.Wait != tally.ForTimeout // by the cell or its footnote
+		if l.Service(k).NeedsRemedy() || len(down) == 0 || isExplained {
 			continue
 		}
 		for _, d := range mainCauses(causes) {

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/checker/diagnosis"
 	"lockchaos/checker/trial"
 	"lockchaos/faults"
 	"lockchaos/internal/commands/hammer/evidence"
@@ -162,10 +161,7 @@ type releasedSetup struct {
 func (r *Result) upgradeSetup(row *Row) {
 	row.Wait, row.AgainstSilence = cmp.Or(row.Wait, row.releasedWait()), ""
 	caveat := "With " + row.Lock + ", the Sentinel of a dead or hung server kept running. If it fails too, a worker that was connected to it is down for minutes."
-	for i, t := range row.Trials {
-		if t.Work == trial.Down && t.Causes == nil && row.Wait == ForTimeout && r.Method <= withoutFields { // no footnote explains this outage
-			row.Trials[i].Causes = []diagnosis.Diagnosis{{Cause: diagnosis.Unknown}}
-		}
+	for _, t := range row.Trials {
 		isTooShort := t.Outcome == trial.Back && (t.Kind == catalogue.Crash.Name || t.Kind == catalogue.ServerPause.Name)
 		if isTooShort && row.SparesSentinel && row.HasOwnTimeouts && !slices.Contains(r.Caveats, caveat) {
 			r.Caveats = append(r.Caveats, caveat)
