@@ -91,7 +91,7 @@ lint:
 	scripts/lint.sh
 
 names:
-	LOCKCHAOS_TEST_TIER=any $(STATIC) test ./faults ./internal/engine/scenario ./internal/report ./checker ./internal/commands/advise ./internal/engine/column ./internal/engine/libraries/bugs ./internal/cli -update \
+	LOCKCHAOS_TEST_TIER=any $(STATIC) test ./faults ./internal/engine/scenario ./internal/report ./checker ./internal/commands/advise ./internal/engine/deployment ./internal/engine/libraries/bugs ./internal/cli -update \
 		-run '^Test(Docs|BugsPage|CommandsPage|SettingsPage|BadScenarios|BadSuites|FindingsPage|FaultsPage|KindsThatExcludeEachOther|Proofs|Schema.*)$$'
 
 # The program does not need the tools of a release, so go.mod does not list them.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -65,7 +65,7 @@ func hammerAtOnce(t *testing.T, locks []string, tolerated int, seeds ...int) {
 			if seed%2 == 1 {
 				args = append(args, "--faults", "random", "--for", "45s")
 			} else {
-				for _, f := range year.Faults() { // a year would take minutes
+				for _, f := range annual.Faults() { // a year would take minutes
 					args = append(args, "--assume", f.Name+"=0")
 				}
 			}

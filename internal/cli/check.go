@@ -14,7 +14,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
@@ -52,7 +52,7 @@ func checkCommand() *cobra.Command {
 			uncounted := all // a hammer decides the exit code for its runs
 			if errs == nil { // a run without a new verdict would be missing from the counts
 				c := recounter{out: cmd.OutOrStdout(), runs: slices.Clone(all)}
-				found, _, _ := kinds.Find(args...) // check has read these paths
+				found, _, _ := resultstore.Find(args...) // check has read these paths
 				for _, r := range found {
 					_, err := c.recount(r)
 					errs = errors.Join(errs, exit.OfReading(err))
@@ -92,14 +92,14 @@ func checkCommand() *cobra.Command {
 // notPassed returns the results at or below the paths that do not pass even if each saved run is as expected: the
 // unfinished ones, and the failed experiments, whose runs expect any outcome.
 func notPassed(paths ...string) (all []*results.Result) {
-	found, _, _ := kinds.Find(paths...) // check reports a path that cannot be read
+	found, _, _ := resultstore.Find(paths...) // check reports a path that cannot be read
 	for _, r := range found {
 		if !r.Complete {
 			all = append(all, r)
 			continue
 		}
 		for _, part := range r.Leaves() {
-			if kinds.Of(part.Kind).Whole && part.ExitCode != results.ExitExpected {
+			if resultstore.Of(part.Kind).Whole && part.ExitCode != results.ExitExpected {
 				all = append(all, part)
 			}
 		}

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/kinds"
 	"lockchaos/internal/cli/replay"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history"
 	"lockchaos/internal/testkit/stalltest"
@@ -199,7 +199,7 @@ func TestCheckDoesNotPassAnUnfinishedResult(t *testing.T) {
 	reads(t, 0, checkCommand(), dir)
 	for _, kind := range []results.Kind{results.KindHammer, results.KindVersus, results.KindExplore, results.KindRun, results.KindSweep, results.KindApp} {
 		for _, dir := range []string{dir, t.TempDir()} {
-			if err := kinds.Begin(&results.Result{Kind: kind, Dir: dir}); err != nil {
+			if err := resultstore.Begin(&results.Result{Kind: kind, Dir: dir}); err != nil {
 				t.Fatal(err)
 			}
 			contains(t, string(kind), reads(t, results.ExitInconclusive, checkCommand(), dir), "is unfinished", "or was killed")

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/engine/results"
 )
@@ -54,7 +54,7 @@ func cleanCommand() *cobra.Command {
 			if keep < 1 {
 				return exit.Usage(fmt.Errorf("--keep %d: expected 1 or more", keep))
 			}
-			old, kept, running, err := kinds.Surplus(root, keep)
+			old, kept, running, err := resultstore.Surplus(root, keep)
 			if absent := errors.Is(err, fs.ErrNotExist); err != nil && (!absent || cmd.Flags().Changed("results")) {
 				return exit.Usage(err)
 			}

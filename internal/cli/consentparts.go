@@ -7,7 +7,7 @@ import (
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/hostcmd"
-	"lockchaos/internal/cli/night"
+	"lockchaos/internal/cli/suiterun"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/gate"
@@ -15,7 +15,7 @@ import (
 
 // admitParts admits the hosts of all parts of a night, because a part cannot ask. A part refuses each host that
 // this function has missed, and reports a wrong call itself.
-func admitParts(ctx context.Context, parts []night.Part) error {
+func admitParts(ctx context.Context, parts []suiterun.Part) error {
 	for _, p := range parts {
 		if err := admitCall(ctx, p.From, p.Kind, p.Call); err != nil {
 			return err

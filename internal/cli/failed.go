@@ -12,8 +12,8 @@ import (
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/hostcmd"
-	"lockchaos/internal/cli/kinds"
-	"lockchaos/internal/cli/night"
+	"lockchaos/internal/cli/resultstore"
+	"lockchaos/internal/cli/suiterun"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -24,13 +24,13 @@ import (
 // lastResult returns the result that --failed repeats. For the part of a suite, --results names it.
 func (f runFlags) lastResult() (*results.Result, error) {
 	if f.into != "" {
-		return kinds.Open(f.results), nil
+		return resultstore.Open(f.results), nil
 	}
 	dir, err := results.Latest(f.results)
 	if err != nil {
 		return nil, fmt.Errorf("--failed: %w", err)
 	}
-	return kinds.Open(dir), nil
+	return resultstore.Open(dir), nil
 }
 
 // repeatParts repeats each part of a result that has not passed. The new result has no subject, so that it is no
@@ -46,14 +46,14 @@ func (f runFlags) repeatParts(ctx context.Context, last *results.Result, out io.
 		fmt.Fprintln(out, allAsExpected)
 		return nil
 	}
-	var parts []night.Part
+	var parts []suiterun.Part
 	for _, was := range last.Leaves() {
 		if was.Status() == results.Passed {
 			continue
 		}
 		p, err := f.again(was)
 		if err == nil {
-			p.Call, err = night.CallWithValues(last, p.Result)
+			p.Call, err = suiterun.CallWithValues(last, p.Result)
 		}
 		if err != nil {
 			return exit.Usage(fmt.Errorf("--failed: the latest results (%s) %w", last.Dir, err))
@@ -63,25 +63,25 @@ func (f runFlags) repeatParts(ctx context.Context, last *results.Result, out io.
 	if parts == nil {
 		return exit.Usage(errIncomplete(last))
 	}
-	return f.runNight(ctx, night.New(&results.Result{Kind: results.KindRun}, nil, parts), out)
+	return f.runNight(ctx, suiterun.New(&results.Result{Kind: results.KindRun}, nil, parts), out)
 }
 
 const allAsExpected = "the latest results are all as expected"
 
 // again plans the repetition of one result. The error continues a sentence about the latest results.
-func (f runFlags) again(was *results.Result) (night.Part, error) {
+func (f runFlags) again(was *results.Result) (suiterun.Part, error) {
 	p := &results.Result{Kind: was.Kind, Name: cmp.Or(was.Name, "again"), Subject: was.Subject, World: was.World, Call: was.Call}
 	from := hostcmd.Origin{Saved: was.Dir, Yes: f.yes}
 	switch {
 	case was.Kind == results.KindApp:
-		return night.Part{}, errors.New("are those of chaos app, which runs your command with all its side effects: run it again yourself")
-	case !kinds.Of(was.Kind).Repeatable || len(was.Call) == 0 || was.Call[0] != string(was.Kind):
-		return night.Part{}, fmt.Errorf("do not say which command made them: run it again yourself. %s report %s shows what failed", program.Name(), was.Dir)
+		return suiterun.Part{}, errors.New("are those of chaos app, which runs your command with all its side effects: run it again yourself")
+	case !resultstore.Of(was.Kind).Repeatable || len(was.Call) == 0 || was.Call[0] != string(was.Kind):
+		return suiterun.Part{}, fmt.Errorf("do not say which command made them: run it again yourself. %s report %s shows what failed", program.Name(), was.Dir)
 	case was.Kind == results.KindRun && was.Complete && was.Status() == results.Failed:
 		p.Call = append([]string{"run", "--failed", "--results=" + was.Dir}, f.given(append([]string{"on", "jobs", "verbose"}, call.RemoteFlags...)...)...)
 		from.TypedServers = true
 	}
-	return night.Part{Result: p, From: from}, nil
+	return suiterun.Part{Result: p, From: from}, nil
 }
 
 func errIncomplete(last *results.Result) error {
@@ -118,7 +118,7 @@ func (f *runFlags) repeatFailed(last *results.Result) (*selection, error) {
 				return nil, fmt.Errorf("--failed: %s: %w", a.Key, err)
 			}
 			if m.Lock != "" {
-				lock, err := night.LockWithValues(last, a.Scenario, m.Lock)
+				lock, err := suiterun.LockWithValues(last, a.Scenario, m.Lock)
 				if err != nil {
 					return nil, fmt.Errorf("--failed: the latest results (%s) %w", dir, err)
 				}

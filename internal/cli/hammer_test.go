@@ -10,8 +10,8 @@ import (
 	"syscall"
 	"testing"
 
-	"lockchaos/internal/cli/kinds"
-	"lockchaos/internal/cli/night"
+	"lockchaos/internal/cli/resultstore"
+	"lockchaos/internal/cli/suiterun"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
@@ -42,7 +42,7 @@ func TestHammerCountsUntilCtrlC(t *testing.T) {
 		t.Errorf("exit code %d:\n%s%s", code, &c.out, &c.errOut)
 	}
 	contains(t, "the answer", c.out.String(), "Real servers", "the holder is paused", "The test did not finish (interrupted), so it gives no advice.")
-	if r := kinds.Open(only(t, root)); r.Kind != results.KindHammer || r.Complete {
+	if r := resultstore.Open(only(t, root)); r.Kind != results.KindHammer || r.Complete {
 		t.Errorf("%+v", r)
 	}
 }
@@ -69,7 +69,7 @@ func TestChanceDoesNotFailAComparisonOfHammers(t *testing.T) {
 	for _, faults := range []string{"none", "pause"} {
 		dirs = append(dirs, madeBy(t, 0, "hammer", "--on", "sim", "--locks", "single", "--guard", "none", "--for", "5s", "--faults", faults))
 	}
-	if a, b := kinds.Open(dirs[0]).Answer, kinds.Open(dirs[1]).Answer; !strings.Contains(a, " 0 of") || strings.Contains(b, " 0 of") {
+	if a, b := resultstore.Open(dirs[0]).Answer, resultstore.Open(dirs[1]).Answer; !strings.Contains(a, " 0 of") || strings.Contains(b, " 0 of") {
 		t.Fatalf("only the second call must lose updates: %s %s", a, b)
 	}
 	contains(t, "compare", reads(t, 0, compareCommand(), dirs[0], dirs[1], "--fail-on", "new"), "Nothing is newly broken")
@@ -183,7 +183,7 @@ func TestASuiteListsHammers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	parts, err := night.Plan(what.parted, "sim", nil)
+	parts, err := suiterun.Plan(what.parted, "sim", nil)
 	const want = "hammer --every=2s --faults=pause --for=5s --guard=version --locks=single --on=sim --seed=3 --ttl=600ms --work=5ms-9ms --workers=2 --workload=counter"
 	if err != nil || strings.Join(parts[0].Call, " ") != want {
 		t.Fatal(parts[0].Call, err)

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/testtier"
@@ -126,8 +126,8 @@ func TestAMergeOfHammersNeedsEachShardOnce(t *testing.T) {
 		command(t, append([]string{"merge", "--results", root}, c.dirs...)...).expect(t, c.code, c.says)
 		if saved, _ := results.Batches(root); c.code == 64 && len(saved) > 0 {
 			t.Errorf("%s: the refused merge has left %s", c.says, saved)
-		} else if c.code != 64 && kinds.Open(saved[0]).ExitCode != c.code {
-			t.Errorf("%s: the saved result is %+v", c.says, kinds.Open(saved[0]))
+		} else if c.code != 64 && resultstore.Open(saved[0]).ExitCode != c.code {
+			t.Errorf("%s: the saved result is %+v", c.says, resultstore.Open(saved[0]))
 		}
 	}
 }
@@ -149,7 +149,7 @@ func TestASuiteSplitsRandomRounds(t *testing.T) {
 		command(t, "run", file, "--on", "sim", "--shard", fmt.Sprintf("%d/2", i), "--results", root).expect(t, 0, fmt.Sprintf("only shard %d/2", i))
 	}
 	command(t, "merge", roots[0], roots[1], "--results", merged).expect(t, 0, "3 of 3 tests passed")
-	if countsOfHammer(t, filepath.Join(only(t, merged), "hammer.short"))["rounds"] != 4.0 || len(kinds.Open(only(t, roots[1])).Elsewhere) != 1 {
+	if countsOfHammer(t, filepath.Join(only(t, merged), "hammer.short"))["rounds"] != 4.0 || len(resultstore.Open(only(t, roots[1])).Elsewhere) != 1 {
 		t.Error("the short hammer has not gone whole to the first shard")
 	}
 	got, want := countsOfHammer(t, filepath.Join(only(t, merged), "hammer.split")), countsOfHammer(t, randomHammer(t, t.TempDir(), "single", "2m"))

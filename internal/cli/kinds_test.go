@@ -20,8 +20,8 @@ import (
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/kinds"
 	"lockchaos/internal/cli/pair"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/app"
@@ -198,7 +198,7 @@ func TestEachReaderKnowsEachKind(t *testing.T) {
 		t.Run(string(s.kind), func(t *testing.T) {
 			bad := s.make(t, true)
 			killed, damaged := copyResult(t, good[s.kind], t.TempDir(), 1), copyResult(t, good[s.kind], t.TempDir(), 1)
-			if err := kinds.Begin(kinds.Open(killed)); err != nil {
+			if err := resultstore.Begin(resultstore.Open(killed)); err != nil {
 				t.Fatal(err)
 			}
 			write(t, filepath.Join(damaged, s.data), `{"version": `)
@@ -323,7 +323,7 @@ func TestReleasedResultsHaveTheShape(t *testing.T) {
 			if strings.HasSuffix(folder, "searches") || strings.HasPrefix(folder, "app") || slices.Contains([]string{"nights", "clock", "postgres", "election"}, folder) {
 				status = results.Failed
 			}
-			if got := kinds.Open(dir); got.Kind != want[folder] || !got.Complete || got.Status() != status {
+			if got := resultstore.Open(dir); got.Kind != want[folder] || !got.Complete || got.Status() != status {
 				r.Errorf("%s: %s, %s: %s %s", dir, got.Kind, got.Status(), got.Answer, got.Gap)
 			}
 			if got := junitStatus(r.T, reads(r.T, 0, reportCommand(), dir, "--format", "junit")); got != status && folder != "search-shards" {

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/lockspec"
@@ -75,10 +75,10 @@ func (f *runFlags) columnsOf(listed []string) (all []string, err error) {
 	case f.Nodes.Value == "":
 		return append(listed, f.Lock.Value), nil
 	case f.Lock.Value != "":
-		all, err = column.OnNodes([]string{f.Lock.Value}, f.Nodes.Value)
+		all, err = deployment.OnNodes([]string{f.Lock.Value}, f.Nodes.Value)
 		return append(listed, all...), input.BadFlag("nodes", err)
 	case isTyped:
-		all, err = column.OnNodes(listed, f.Nodes.Value)
+		all, err = deployment.OnNodes(listed, f.Nodes.Value)
 		return all, input.BadFlag("nodes", err)
 	}
 	return nil, errNodesWithoutLock

@@ -9,7 +9,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/engine/scenario/scenarios"
@@ -105,7 +105,7 @@ func TestAListedBugFailsNoHammerAtItsWorstMoment(t *testing.T) {
 func TestLibrariesFollowTheMasterOfSentinel(t *testing.T) {
 	testtier.In(t, testtier.Languages)
 	cured := func(library, client string) string {
-		cures := column.CuresOf(client, column.LostMaster)
+		cures := deployment.CuresOf(client, deployment.LostMaster)
 		return library + ":nodes=sentinel:" + strings.Join(cures[len(cures)-1].Settings, ":")
 	}
 	locks := strings.Join([]string{

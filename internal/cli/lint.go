@@ -14,7 +14,7 @@ import (
 
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/hostcmd"
-	"lockchaos/internal/cli/night"
+	"lockchaos/internal/cli/suiterun"
 	"lockchaos/internal/cluster/remote"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/plural"
@@ -89,7 +89,7 @@ func lintCluster(out io.Writer, file string) error {
 }
 
 func lintParts(out io.Writer, file string, what *selection) error {
-	parts, err := night.Plan(what.parted, scenario.Local, nil)
+	parts, err := suiterun.Plan(what.parted, scenario.Local, nil)
 	if err != nil {
 		return err
 	}

@@ -9,8 +9,8 @@ import (
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/night"
 	"lockchaos/internal/cli/show"
+	"lockchaos/internal/cli/suiterun"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 )
@@ -24,11 +24,11 @@ func (f runFlags) given(names ...string) []string {
 }
 
 // planNight plans the parts of the suite in a file.
-func (f runFlags) planNight(file string, what *selection) (*night.Night, error) {
+func (f runFlags) planNight(file string, what *selection) (*suiterun.Night, error) {
 	if f.Lock.Value != "" || f.seeds != "" {
 		return nil, fmt.Errorf("%s has explore, versus or hammer tests, so it cannot run with --lock or --seeds", file)
 	}
-	parts, err := night.Plan(what.parted, f.World.Value, f.given(call.RemoteFlags...))
+	parts, err := suiterun.Plan(what.parted, f.World.Value, f.given(call.RemoteFlags...))
 	if err != nil {
 		return nil, err
 	}
@@ -42,13 +42,13 @@ func (f runFlags) planNight(file string, what *selection) (*night.Night, error) 
 	if len(what.scenarios) > 0 {
 		args := slices.Concat([]string{"run", file}, f.given("on", "trials", "jobs", "guard", "seed", "verbose"), f.given(call.RemoteFlags...))
 		scenarios := &results.Result{Kind: results.KindRun, Name: scenariosPart, Subject: what.suite, World: f.World.Value, Call: args}
-		parts = slices.Insert(parts, 0, night.Part{Result: scenarios})
+		parts = slices.Insert(parts, 0, suiterun.Part{Result: scenarios})
 	}
-	return night.New(&results.Result{Kind: results.KindRun, Subject: what.suite, World: f.World.Value, Shard: f.part, SuiteFile: what.suiteFile}, what.parted, parts), nil
+	return suiterun.New(&results.Result{Kind: results.KindRun, Subject: what.suite, World: f.World.Value, Shard: f.part, SuiteFile: what.suiteFile}, what.parted, parts), nil
 }
 
 // runNight asks for consent, and runs a night.
-func (f runFlags) runNight(ctx context.Context, n *night.Night, out io.Writer) error {
+func (f runFlags) runNight(ctx context.Context, n *suiterun.Night, out io.Writer) error {
 	if err := admitParts(ctx, n.Here); err != nil {
 		return exit.Usage(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"lockchaos/internal/cli/call"
-	"lockchaos/internal/cli/kinds"
-	"lockchaos/internal/cli/night"
+	"lockchaos/internal/cli/resultstore"
+	"lockchaos/internal/cli/suiterun"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
@@ -256,7 +256,7 @@ func TestLibraryKeepsItsSubject(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		parts, err := night.Plan(what.parted, "local", nil)
+		parts, err := suiterun.Plan(what.parted, "local", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -279,7 +279,7 @@ comparisons:
 	if err != nil {
 		t.Fatal(err)
 	}
-	parts, err := night.Plan(what.parted, "local", nil)
+	parts, err := suiterun.Plan(what.parted, "local", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -299,7 +299,7 @@ func TestPartsStayInTheirFolder(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, results.ResultFile), `{"format": "lockchaos-result", "version": 1, "kind": "run", "complete": true, "parts": [{"kind": "run", "name": ".."}]}`)
-	if r := kinds.Open(dir); r.Parts != nil || r.Status() != results.Unanswered || !strings.Contains(r.Gap, "part 1 has no valid kind or name") {
+	if r := resultstore.Open(dir); r.Parts != nil || r.Status() != results.Unanswered || !strings.Contains(r.Gap, "part 1 has no valid kind or name") {
 		t.Errorf("%+v", r)
 	}
 }

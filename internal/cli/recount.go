@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/results"
@@ -55,7 +55,7 @@ func (c *recounter) recount(r *results.Result) (isChanged bool, err error) {
 	if r.GapInPart {
 		gap = ""
 	}
-	ended, err := kinds.End(r, code, gap)
+	ended, err := resultstore.End(r, code, gap)
 	if err != nil {
 		return false, err
 	}

@@ -13,7 +13,7 @@ import (
 
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/failure"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/cli/share"
 	"lockchaos/internal/cli/show"
@@ -100,7 +100,7 @@ func reportCommand() *cobra.Command {
 			if !slices.Contains(names, format) {
 				return exit.Usage(fmt.Errorf("--format %q%s", format, nearest.Instead(format, names)))
 			}
-			r, err := kinds.Gather(args...)
+			r, err := resultstore.Gather(args...)
 			if err != nil {
 				return exit.Usage(err)
 			}
@@ -152,7 +152,7 @@ func copyResults(cmd *cobra.Command, args []string, to string) error {
 
 // writeOtherYear writes the answer of a hammer for other assumptions or another budget. The saved result stays as it is.
 func writeOtherYear(out io.Writer, r *results.Result, assume []string, budget, format, file string) error {
-	if r.Kind != results.KindHammer || !kinds.Ended(r) {
+	if r.Kind != results.KindHammer || !resultstore.Ended(r) {
 		return exit.Usage(errors.New("--assume and --budget need one finished result of chaos hammer"))
 	}
 	if format != "verbose" && !slices.Contains(versusFormats, format) {

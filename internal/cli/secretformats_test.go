@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/engine/results"
@@ -134,7 +134,7 @@ func (u user) eachFile(dir string, visit func(name string, data []byte)) {
 
 // The commands, their formats and the kinds of results come from the code, so a new one fails here until it has a call.
 func TestEachFormatGetsSecrets(t *testing.T) {
-	for _, k := range kinds.All() {
+	for _, k := range resultstore.All() {
 		if withValues[k.Kind] == nil {
 			t.Errorf("no call makes a result of the kind %s", k.Kind)
 		}
@@ -196,7 +196,7 @@ func writesReports(cmd *cobra.Command) bool {
 func (u user) expectPrivateResult(kind results.Kind) {
 	t := u.t
 	dir := only(t, filepath.Join(u.dir, "results/runs"))
-	if got := kinds.Open(dir).Kind; got != kind {
+	if got := resultstore.Open(dir).Kind; got != kind {
 		t.Fatalf("the result has the kind %s", got)
 	}
 	for name, n := range readers {
@@ -238,7 +238,7 @@ func (u user) expectPrivateResult(kind results.Kind) {
 		t.Error("the local result has lost its values")
 	}
 
-	was, copied := kinds.Open(dir), kinds.Open(filepath.Join(u.dir, "out/copy", filepath.Base(dir)))
+	was, copied := resultstore.Open(dir), resultstore.Open(filepath.Join(u.dir, "out/copy", filepath.Base(dir)))
 	if was.ExitCode != copied.ExitCode || was.Complete != copied.Complete || len(was.Checks) != len(copied.Checks) {
 		t.Errorf("the result is %+v, but its copy is %+v", was, copied)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/night"
+	"lockchaos/internal/cli/suiterun"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/engine/scenario/scenarios"
@@ -113,7 +113,7 @@ func find(args []string, world string) (*selection, error) {
 		}
 		sel, unfound := suite.Select(catalogue)
 		if err != nil || unfound != nil {
-			_, unplanned := night.Plan(suite, world, nil) // the user learns all mistakes at once
+			_, unplanned := suiterun.Plan(suite, world, nil) // the user learns all mistakes at once
 			return nil, errors.Join(err, unfound, unplanned)
 		}
 		what := &selection{scenarios: sel.Scenarios, suite: suite.Name, trials: sel.Trials, canary: sel.Canary}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/protocol/redisconf"
 	"lockchaos/internal/testkit/golden"
@@ -107,8 +107,8 @@ If several processes share a GC log, also give the pause rate of one process, as
 
 const settingsTTL = 10 * time.Second
 
-func parseLock(text string) (*column.Column, error) {
-	all, err := column.Parse([]string{text}, experiment.Servers{TTL: experiment.Given(settingsTTL)})
+func parseLock(text string) (*deployment.Deployment, error) {
+	all, err := deployment.Parse([]string{text}, experiment.Servers{TTL: experiment.Given(settingsTTL)})
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +132,7 @@ func hardenedTable(t *testing.T) string {
 		{"redlock", "The work stops if three servers restart within one TTL."},
 		{"postgres:standby=true", "Writes stop while the standby is down."},
 	} {
-		c, err := parseLock(l.name + ":" + column.Hardened)
+		c, err := parseLock(l.name + ":" + deployment.Hardened)
 		if err != nil {
 			t.Fatal(err)
 		}

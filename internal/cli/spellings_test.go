@@ -14,7 +14,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/explore/search"
 	"lockchaos/internal/commands/explore/stepping"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
@@ -136,9 +136,9 @@ func TestSpellingsOfAnAdapter(t *testing.T) {
 			var err error
 			texts := []string{s.lock}
 			if s.nodes != "" {
-				texts, err = column.OnNodes(texts, s.nodes)
+				texts, err = deployment.OnNodes(texts, s.nodes)
 			}
-			columns, errOfHammer := column.Parse(texts, experiment.Servers{TTL: experiment.Given(time.Second)})
+			columns, errOfHammer := deployment.Parse(texts, experiment.Servers{TTL: experiment.Given(time.Second)})
 			text, errOfFlags := chooseLock(s.lock, nil, s.nodes)
 			l, errOfRun := scenario.ParseLock(text)
 			nodes, _ := strconv.Atoi(s.nodes)

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/clean"

@@ -11,7 +11,7 @@ import (
 
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/git"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/sys/gate"
@@ -30,12 +30,12 @@ func Begin(r *results.Result, root, into string) (err error) {
 		r.Commit, r.Clean = git.Head()
 		r.Dir, err = results.NewBatch(root, r.Started)
 	} else {
-		planned := kinds.Open(into)
+		planned := resultstore.Open(into)
 		r.Dir, r.Name, r.Call = into, planned.Name, planned.Call
 		redact.KeepIn(into)
 	}
 	if err == nil {
-		err = kinds.Begin(r)
+		err = resultstore.Begin(r)
 	}
 	return exit.Harness(err)
 }
@@ -62,7 +62,7 @@ func End(ctx context.Context, r *results.Result, outcome error) error {
 	}
 	gate.Admit(Remote(r.Call)) // it has run, so --failed may repeat it
 	gate.Remember(filepath.Dir(r.Dir))
-	ended, err := kinds.End(r, code, gap)
+	ended, err := resultstore.End(r, code, gap)
 	*r = *ended
 	if code == results.ExitUsage && r.Name != "" && err == nil { // the answer of its suite has the error
 		return exit.Quietly(code)

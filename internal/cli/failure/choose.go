@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"lockchaos/checker"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
@@ -59,7 +59,7 @@ func Choose(path, kind string) (dir, incident string, err error) {
 	if len(dirs) == 1 {
 		return dirs[0], kind, nil
 	}
-	result := kinds.Open(path)
+	result := resultstore.Open(path)
 	stories := failedChecks(result, dirs)
 	if kind != "" || len(stories) == 0 {
 		all, err := incidentsOfHammers(result, dirs)
@@ -82,7 +82,7 @@ func Choose(path, kind string) (dir, incident string, err error) {
 // incidentsOfHammers returns the bugs and then the violations that the hammers of a result have in one of dirs.
 func incidentsOfHammers(result *results.Result, dirs []string) (all []hammer.Violation, err error) {
 	for _, part := range result.Leaves() {
-		if part.Kind != results.KindHammer || !kinds.Ended(part) {
+		if part.Kind != results.KindHammer || !resultstore.Ended(part) {
 			continue
 		}
 		for _, c := range part.Checks {

@@ -11,7 +11,7 @@ import (
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/results"
@@ -50,13 +50,13 @@ func (f Options) joinHammer(ctx context.Context, p *results.Result, pieces []*re
 	if _, _, err := f.addHammers(ctx, p.Dir, pieces); err != nil {
 		return err
 	}
-	ended, err := kinds.End(p, results.ExitExpected, "")
+	ended, err := resultstore.End(p, results.ExitExpected, "")
 	return cmp.Or(err, show.SaveReports(ended))
 }
 
 // addHammers saves the sum of the shards in dir.
 func (f Options) addHammers(ctx context.Context, dir string, shards []*results.Result) (*hammer.Result, *results.Merged, error) {
-	set, err := f.setOf(shards, func(s results.FoundShard) (*results.Result, error) { return kinds.Open(s.Dir), nil })
+	set, err := f.setOf(shards, func(s results.FoundShard) (*results.Result, error) { return resultstore.Open(s.Dir), nil })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -65,7 +65,7 @@ func (f Options) addHammers(ctx context.Context, dir string, shards []*results.R
 		missing = append(missing, fmt.Sprintf("shard %s is missing", s))
 	}
 	for _, s := range set.Shards {
-		if r := kinds.Open(s.Dir); !r.Complete {
+		if r := resultstore.Open(s.Dir); !r.Complete {
 			missing = append(missing, fmt.Sprintf("shard %s is unfinished: %s", s.Shard, r.Gap))
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/explore"
 	"lockchaos/internal/commands/hammer"
@@ -80,7 +80,7 @@ func (f Options) Run(ctx context.Context, paths []string, out io.Writer) error {
 
 // shardsIn returns the shards at or below the paths. They must be of one kind.
 func shardsIn(paths []string) (shards []*results.Result, err error) {
-	found, _, err := kinds.Find(paths...)
+	found, _, err := resultstore.Find(paths...)
 	for _, r := range found {
 		listed := func(s *results.Result) bool { return call.SameFolder(s.Dir, r.Dir) }
 		if r.Shard == nil || slices.ContainsFunc(shards, listed) {

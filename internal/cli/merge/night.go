@@ -12,9 +12,9 @@ import (
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/kinds"
-	"lockchaos/internal/cli/night"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/show"
+	"lockchaos/internal/cli/suiterun"
 	"lockchaos/internal/commands/explore"
 	"lockchaos/internal/engine/results"
 )
@@ -31,7 +31,7 @@ func (f Options) night(ctx context.Context, shards []*results.Result, out io.Wri
 	for _, p := range allParts(first) {
 		whole.Parts = append(whole.Parts, &results.Result{Kind: p.Kind, Name: p.Name, Subject: p.Subject, World: p.World, Call: p.Call})
 	}
-	if err := night.Begin(whole, f.Root); err != nil {
+	if err := suiterun.Begin(whole, f.Root); err != nil {
 		return err
 	}
 	for _, p := range whole.Parts {
@@ -39,7 +39,7 @@ func (f Options) night(ctx context.Context, shards []*results.Result, out io.Wri
 			return errors.Join(err, os.RemoveAll(whole.Dir))
 		}
 	}
-	if err := cmp.Or(call.End(ctx, whole, nil), night.Show(out, whole)); err != nil {
+	if err := cmp.Or(call.End(ctx, whole, nil), suiterun.Show(out, whole)); err != nil {
 		return exit.Harness(err)
 	}
 	return exit.Quietly(whole.ExitCode)
@@ -48,7 +48,7 @@ func (f Options) night(ctx context.Context, shards []*results.Result, out io.Wri
 // allParts returns the parts of all shards, in an order that is the same for each shard.
 func allParts(shard *results.Result) []*results.Result {
 	unsplit := func(p *results.Result) string {
-		if night.Splits(p) {
+		if suiterun.Splits(p) {
 			return ""
 		}
 		return p.Folder()
@@ -85,7 +85,7 @@ func (f Options) part(ctx context.Context, p *results.Result, pieces []*results.
 	switch {
 	case slices.ContainsFunc(pieces, hasSplitHammer):
 		err = f.joinHammer(ctx, p, pieces)
-	case kinds.Of(p.Kind).Whole:
+	case resultstore.Of(p.Kind).Whole:
 		err = copyBest(p, pieces)
 	case p.Kind == results.KindRun:
 		err = f.joinRuns(p, pieces)
@@ -95,7 +95,7 @@ func (f Options) part(ctx context.Context, p *results.Result, pieces []*results.
 		return exit.Usage(fmt.Errorf("%s cannot be a part of a suite", p.Title()))
 	}
 	if errors.Is(err, errNoPiece) {
-		_, err = kinds.End(p, results.ExitInconclusive, err.Error())
+		_, err = resultstore.End(p, results.ExitInconclusive, err.Error())
 	}
 	if err != nil {
 		return mergeError(err)
@@ -149,7 +149,7 @@ func endMerged(p *results.Result, runs []*results.Assessment) (err error) {
 	if len(runs) > 0 {
 		_, err = show.Batch(io.Discard, p.Dir, runs, false)
 	}
-	_, unsaved := kinds.End(p, results.ExitExpected, "")
+	_, unsaved := resultstore.End(p, results.ExitExpected, "")
 	return errors.Join(err, unsaved)
 }
 

@@ -4,15 +4,15 @@ import (
 	"fmt"
 
 	"lockchaos/internal/cli/call"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/engine/results"
 )
 
 // SidesOf resolves latest in the arguments of compare. It then means a result of the same kind as the other one.
 func SidesOf(first, second string) (old, now string, err error) {
-	a, unknown := kinds.Gather(first) // after an error, it is latest, or compare reports the error
+	a, unknown := resultstore.Gather(first) // after an error, it is latest, or compare reports the error
 	newest := func(root string) (string, error) {
-		r, err := kinds.Newest(root, func(r *results.Result) bool { return !isRepeat(r) && (unknown != nil || r.Kind == a.Kind) })
+		r, err := resultstore.Newest(root, func(r *results.Result) bool { return !isRepeat(r) && (unknown != nil || r.Kind == a.Kind) })
 		if r == nil || err != nil {
 			return results.Latest(root)
 		}
@@ -28,12 +28,12 @@ func SidesOf(first, second string) (old, now string, err error) {
 
 // baseline returns the best result in root to compare another one with.
 func baseline(root, other string) (string, error) {
-	b, err := kinds.Gather(other)
+	b, err := resultstore.Gather(other)
 	if err != nil {
 		return "", err
 	}
 	for _, fits := range b.Baselines() {
-		a, err := kinds.Newest(root, func(a *results.Result) bool { return fits(a) && !call.SameFolder(a.Dir, b.Dir) })
+		a, err := resultstore.Newest(root, func(a *results.Result) bool { return fits(a) && !call.SameFolder(a.Dir, b.Dir) })
 		if err != nil {
 			return "", err
 		}

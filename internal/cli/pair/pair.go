@@ -8,7 +8,7 @@ import (
 
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report"
@@ -16,8 +16,8 @@ import (
 
 // Compare compares the results in two directories. The parts of suites are paired by their names.
 func Compare(old, now string) (*report.Comparison, error) {
-	a, errA := kinds.Gather(old)
-	b, errB := kinds.Gather(now)
+	a, errA := resultstore.Gather(old)
+	b, errB := resultstore.Gather(now)
 	if err := errors.Join(errA, errB); err != nil {
 		return nil, exit.Usage(err)
 	}
@@ -27,7 +27,7 @@ func Compare(old, now string) (*report.Comparison, error) {
 	if err := errors.Join(distinctParts(old, a), distinctParts(now, b)); err != nil {
 		return nil, exit.Usage(err)
 	}
-	x, err := kinds.Compare(a, b, show.RunsOf)
+	x, err := resultstore.Compare(a, b, show.RunsOf)
 	if _, hasCode := errors.AsType[*exit.Error](err); err != nil && !hasCode {
 		return nil, exit.Usage(err)
 	}
@@ -42,7 +42,7 @@ func comparableKinds(a, b results.Kind) bool {
 
 func distinctParts(path string, r *results.Result) error {
 	for _, p := range r.Leaves() {
-		if kinds.PartLike(r, p) != p {
+		if resultstore.PartLike(r, p) != p {
 			return fmt.Errorf("%s has several results of %s: name one, such as %s (join shards with chaos merge)", path, p.Title(), filepath.Join(path, call.Latest))
 		}
 	}

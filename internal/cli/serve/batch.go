@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/text/lazy"
@@ -102,7 +102,7 @@ func (s *server) load(root *os.Root, name string) *batch {
 	if r.Started.IsZero() {
 		b.When = startTime(name, root)
 	}
-	if kinds.Ended(r) {
+	if resultstore.Ended(r) {
 		s.cache[name] = cached{files, b}
 	}
 	return b
@@ -127,7 +127,7 @@ func runsOf(root *os.Root, dir string, r *results.Result) *batch {
 		return &batch{Problem: "still running, or interrupted: it has no summary"}
 	}
 	if err != nil {
-		return &batch{Problem: kinds.Unreadable("its summary", err)}
+		return &batch{Problem: resultstore.Unreadable("its summary", err)}
 	}
 	for i := range b.Runs {
 		b.Runs[i].Link = link(dir, b.Runs[i].Path())
@@ -138,15 +138,15 @@ func runsOf(root *os.Root, dir string, r *results.Result) *batch {
 var outcomes = []string{string(checker.Safe), string(checker.Violated), string(checker.Inconclusive)}
 
 func read(root *os.Root, file string) (*batch, error) {
-	text, err := kinds.ReadFile(listedFiles{root}, file)
+	text, err := resultstore.ReadFile(listedFiles{root}, file)
 	if err != nil {
 		return nil, err
 	}
 	if path.Base(file) == results.SweepFile {
-		sweep, err := kinds.DecodeSweep(text)
+		sweep, err := resultstore.DecodeSweep(text)
 		return &batch{Sweep: sweep}, err
 	}
-	sum, err := kinds.DecodeSummary(text)
+	sum, err := resultstore.DecodeSummary(text)
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	shown "lockchaos/internal/cli/show"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report"
@@ -156,7 +156,7 @@ func (j judged) failuresOf(r *results.Result) []report.Failure {
 // compared returns a comparison with a gap if a result cannot be read. The error could name a path.
 func compared(a, b *results.Result) *report.Comparison {
 	if hasOnlyFiles(a.Dir) && hasOnlyFiles(b.Dir) {
-		if x, err := kinds.Compare(a, b, shown.RunsOf); err == nil {
+		if x, err := resultstore.Compare(a, b, shown.RunsOf); err == nil {
 			return x
 		}
 	}

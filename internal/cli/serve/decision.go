@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/report"
 	"lockchaos/internal/text/input"
 )
@@ -47,7 +47,7 @@ type decision struct {
 // savedDecision returns nil if no job has saved one in the folder.
 func savedDecision(root *os.Root, dir string) *decision {
 	var d decision
-	text, err := kinds.ReadFile(listedFiles{root}, path.Join(dir, decisionFile))
+	text, err := resultstore.ReadFile(listedFiles{root}, path.Join(dir, decisionFile))
 	if isMissing(err) {
 		return nil
 	}
@@ -63,5 +63,5 @@ func savedDecision(root *os.Root, dir string) *decision {
 	default:
 		return &d
 	}
-	return &decision{Outcome: undecided, problem: kinds.Unreadable(decisionFile, err)}
+	return &decision{Outcome: undecided, problem: resultstore.Unreadable(decisionFile, err)}
 }

@@ -15,7 +15,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/cluster/sim/vtime"
 	"lockchaos/internal/commands/hammer"
@@ -47,7 +47,7 @@ func saveHammer(t *testing.T, dir, commit string, o experiment.Experiment) {
 	}
 	r := counted.Describe()
 	r.Dir, r.Commit = dir, commit
-	if _, err := kinds.End(r, r.ExitCode, ""); err != nil {
+	if _, err := resultstore.End(r, r.ExitCode, ""); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	cdp "github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/chromedp"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/cli/serve"
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/experiment"
@@ -211,9 +211,9 @@ func TestFourNightsInABrowser(t *testing.T) {
 		if err := os.CopyFS(dir, os.DirFS(filepath.Join(root, "night4"))); err != nil {
 			t.Fatal(err)
 		}
-		r := kinds.Open(dir)
+		r := resultstore.Open(dir)
 		r.Started = r.Started.AddDate(0, 0, night)
-		if _, err := kinds.End(r, r.ExitCode, ""); err != nil {
+		if _, err := resultstore.End(r, r.ExitCode, ""); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"path"
 	"path/filepath"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/page"
 )
@@ -30,7 +30,7 @@ func (l listedFiles) Open(name string) (fs.File, error) {
 
 // resultIn reads the result in a folder. Its kind is "" if there is none.
 func (s *server) resultIn(root *os.Root, dir string) *results.Result {
-	r := kinds.Read(listedFiles{root}, dir)
+	r := resultstore.Read(listedFiles{root}, dir)
 	r.LiesIn(filepath.Join(s.Root, filepath.FromSlash(dir)))
 	return r
 }

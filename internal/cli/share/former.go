@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/lazy"
 )
@@ -26,7 +26,7 @@ func renamingsOf(found []*results.Result) (all renamings) {
 	for _, r := range found {
 		whole := map[string]string{}
 		for _, p := range r.Leaves() {
-			names := kinds.FormerNames(r, p)
+			names := resultstore.FormerNames(r, p)
 			maps.DeleteFunc(names, func(former, _ string) bool { return mayBeOurs.MatchString(former) })
 			all = append(all, renaming{p.Dir, names})
 			maps.Copy(whole, names)

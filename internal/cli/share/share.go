@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/commands/app"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/input"
@@ -28,7 +28,7 @@ const maxFile input.Limit = 1 << 30
 // appears only when it is complete. Copy leaves out the logs, and each other file that it cannot redact. It returns
 // the paths of the damaged ones.
 func Copy(from, to string) (damaged []string, err error) {
-	found, _, err := kinds.Find(from)
+	found, _, err := resultstore.Find(from)
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"lockchaos/internal/cli/exit"
-	"lockchaos/internal/cli/kinds"
+	"lockchaos/internal/cli/resultstore"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/report"
@@ -39,7 +39,7 @@ func reportOf(r *results.Result, form rendering) (write writer, own bool, err er
 	o := report.Overview{Result: r, Runs: map[*results.Result]*report.Digest{}}
 	if form.Format == "junit" || form.Format == "json" { // these list the runs
 		for _, p := range o.Leaves() {
-			if form.Format != "junit" || !kinds.Of(p.Kind).Whole {
+			if form.Format != "junit" || !resultstore.Of(p.Kind).Whole {
 				o.Runs[p], _ = RunsOf(p) // without runs, the checks stand for the part
 			}
 		}
@@ -81,7 +81,7 @@ func VersusFormat(format string, verbose bool) string {
 
 // reportOfAnswer repeats the answer that the command has printed, if its kind has one.
 func reportOfAnswer(r *results.Result, form rendering) (writer, error) {
-	load := kinds.Of(r.Kind).Answer
+	load := resultstore.Of(r.Kind).Answer
 	if load == nil || !slices.Contains([]string{"terminal", "comment", "markdown", "html"}, form.Format) {
 		return nil, nil
 	}

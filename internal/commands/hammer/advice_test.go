@@ -8,7 +8,7 @@ import (
 
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
@@ -42,7 +42,7 @@ func TestAdviceSurvivesRandomFaults(t *testing.T) {
 		}
 		return calls[lock]
 	}
-	goRedis := column.CuresOf("go-redis", column.LostMaster)[0]
+	goRedis := deployment.CuresOf("go-redis", deployment.LostMaster)[0]
 	// A holder with a bare majority loses its lock to one clock jump. Stock redsync has too few of them to show that in an hour.
 	knownCauses := map[string]*catalogue.Fault{"redlock:hardened": tally.EarlyExpiry, recipe: tally.EarlyExpiry, "redlock:tries=1": tally.EarlyExpiry}
 	for _, x := range []struct{ plain, advised, price string }{

@@ -13,7 +13,7 @@ import (
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/plan"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -48,7 +48,7 @@ func (r *Round) Aim(x results.Incident) (scripted string, aimed []*scenario.Scen
 		candidates = append(candidates, withPausedHolder(s))
 	}
 	for _, s := range candidates {
-		if s, err := column.AsSaved(s); err == nil { // some faults cannot wait for a holder
+		if s, err := deployment.AsSaved(s); err == nil { // some faults cannot wait for a holder
 			aimed = append(aimed, s)
 		}
 	}

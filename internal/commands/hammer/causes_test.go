@@ -8,7 +8,7 @@ import (
 	"lockchaos/checker/diagnosis"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -67,9 +67,9 @@ func TestOnlyTheClientThatWeSawGetsASetting(t *testing.T) {
 		d    diagnosis.Diagnosis
 		want string
 	}{
-		{"ioredis", demoted, column.Demoted},
-		{"ioredis", diagnosis.Diagnosis{Cause: diagnosis.DeadConnection, Layout: diagnosis.OneAddress}, column.Silent},
-		{"ioredis", diagnosis.Diagnosis{Cause: diagnosis.DeadConnection, Layout: diagnosis.Sentinel}, column.LostMaster},
+		{"ioredis", demoted, deployment.Demoted},
+		{"ioredis", diagnosis.Diagnosis{Cause: diagnosis.DeadConnection, Layout: diagnosis.OneAddress}, deployment.Silent},
+		{"ioredis", diagnosis.Diagnosis{Cause: diagnosis.DeadConnection, Layout: diagnosis.Sentinel}, deployment.LostMaster},
 		{"ioredis", diagnosis.Diagnosis{Cause: diagnosis.StaleTopology, Layout: diagnosis.Sentinel, Failed: 9}, ""},
 		{"ioredis", diagnosis.Diagnosis{Cause: diagnosis.Disagreement, Layout: diagnosis.Sentinel}, ""},
 		{"ioredis", diagnosis.Diagnosis{Cause: diagnosis.Unknown, Layout: diagnosis.OneAddress}, ""},

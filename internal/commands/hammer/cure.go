@@ -3,7 +3,7 @@ package hammer
 import (
 	"math"
 
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 )
 
 // This file finds the fewest settings of a client that end a needless outage.
@@ -26,7 +26,7 @@ func (p *Plan) curesOf(x *yearLock) (all []*yearLock) {
 		}
 		cured := p.yearLockOf(x.of, cure.Lock)
 		cured.Name, cured.Cure = x.Name+withSettings, &cure.Advice
-		if against == column.LostMinority {
+		if against == deployment.LostMinority {
 			cured.Name = x.Name + " with our redsync wrapper"
 		}
 		all = append(all, cured)
@@ -37,7 +37,7 @@ func (p *Plan) curesOf(x *yearLock) (all []*yearLock) {
 // managedCures returns one column, which has a setting against each failover that keeps the client away.
 func (p *Plan) managedCures(x *yearLock) []*yearLock {
 	cured := x
-	var advice []*column.Advice
+	var advice []*deployment.Advice
 	for _, against := range x.lab.ManagedTroubles(x.Column) {
 		cures := cured.lab.Lock.Cures(against)
 		if len(cures) == 0 || cures[0].Lock == "" {

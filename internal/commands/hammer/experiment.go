@@ -106,7 +106,7 @@ func (t *test) assign(jobs []*job) error {
 			name = fmt.Sprint(roundName, "-", i+1, "-", scenario.Word(j.round.faults[0].Kind.Name))
 		}
 		if j.hasSettings() {
-			changed, err := t.withText(l, catalogue.Recommended(l.Column))
+			changed, err := t.withText(l, catalogue.Recommended(l.Deployment))
 			if err != nil {
 				return err
 			}

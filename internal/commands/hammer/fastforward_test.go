@@ -12,8 +12,8 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/cluster/sim/vtime"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -149,7 +149,7 @@ func TestFastForwardKeepsTheEstimate(t *testing.T) {
 			o := withYear(t, options(0, "", lock), only("deaths=2/year", "cuts=2/year", "hangs=2/year", "jobs=3/min")...)
 			o.TTL, o.Work.Value = given(30*time.Second), "12s"
 			c := planned(t, o)
-			var columns [2]year.Column
+			var columns [2]annual.Column
 			for i := range columns {
 				lab, err := c.labOf(lock)
 				if err != nil {

@@ -11,7 +11,7 @@ import (
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/text/input"
@@ -23,7 +23,7 @@ import (
 
 // lock is one column of the answer, with a row for each of its guards.
 type lock struct {
-	*column.Column
+	*deployment.Deployment
 	// name is that in the answer, and series the same without the version of a library.
 	name, series string
 	guards       []string
@@ -48,9 +48,9 @@ func (p *Plan) addLocks(o request) (err error) {
 		return err
 	}
 	p.servers = o.servers(p.settings)
-	var columns []*column.Column
+	var columns []*deployment.Deployment
 	for _, l := range p.locks {
-		columns = append(columns, l.Column)
+		columns = append(columns, l.Deployment)
 	}
 	namesMinority := slices.ContainsFunc(p.named, func(k *catalogue.Fault) bool {
 		return k.Has(catalogue.MinorityRestart) || k.Has(catalogue.MinorityClock)
@@ -77,15 +77,15 @@ func (p *Plan) withText(l *lock, text string) (*lock, error) {
 }
 
 func parseLocks(texts []string, servers experiment.Servers) (all []*lock, err error) {
-	columns, err := column.Parse(texts, servers)
+	columns, err := deployment.Parse(texts, servers)
 	for _, c := range columns {
-		all = append(all, &lock{Column: c})
+		all = append(all, &lock{Deployment: c})
 	}
 	return all, err
 }
 
 func (l *lock) target() catalogue.Setup {
-	on := catalogue.SetupOf(l.Column)
+	on := catalogue.SetupOf(l.Deployment)
 	on.HasMinority, on.HasSettings = on.HasMinority && !l.skipsMinority, on.HasSettings || l.hasSettings
 	return on
 }
@@ -96,7 +96,7 @@ func timesOf(all []*lock, s tally.Settings) plan.Times {
 	t.Timeout = locks.DefaultReadTimeout.D()
 	for _, l := range all {
 		on := l.target()
-		t.Failover = max(t.Failover, catalogue.Failover(l.Column), on.Down)
+		t.Failover = max(t.Failover, catalogue.Failover(l.Deployment), on.Down)
 		t.Restart = max(t.Restart, on.Down)
 		t.Gap = max(t.Gap, on.Gap)
 		t.Timeout = max(t.Timeout, l.Lock.ReadTimeout.D())

@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/testkit/testtier"
 )
 
 // sentinelYear returns the annual estimate for Sentinel with ten workers whose jobs take 0.3 s. The tests expect ranges
 // around the chances that brute force finds for this load.
-func sentinelYear(t *testing.T, keys int, assume ...string) *year.Year {
+func sentinelYear(t *testing.T, keys int, assume ...string) *annual.Year {
 	o := withYear(t, options(0, "", "sentinel"), only(assume...)...)
 	o.TTL, o.DownAfter, o.Workers.Value, o.Keys = given(5*time.Second), given(10*time.Second), 10, given(keys)
 	o.Work.Value, o.Rest.Value, o.Rest.Given = "300ms", 5*time.Second, true
@@ -59,7 +59,7 @@ func TestAFastForwardDoesNotHurryTheHelloOfASentinel(t *testing.T) {
 	t.Parallel()
 	const tries = 12
 	s := bruteSetting{ttl: 30, work: 1, rest: 100, downAfter: 30, workers: 2, keys: 1, isSilent: true}
-	death, p := year.Assumption{Fault: year.Death.Name, Length: 4 * time.Minute}, yearPlan{bubble: withYear(t, request{}).Bubble}
+	death, p := annual.Assumption{Fault: annual.Death.Name, Length: 4 * time.Minute}, yearPlan{bubble: withYear(t, request{}).Bubble}
 	var mean time.Duration
 	for i := range tries {
 		sc, err := s.scenario(s.locks()[1], death, 3*i)

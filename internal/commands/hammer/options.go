@@ -10,7 +10,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/accept"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
@@ -144,7 +144,7 @@ func (o request) servers(s tally.Settings) experiment.Servers {
 // locks reads the locks. If the user gave no lease, it takes the shortest one that each of them can give.
 func (o request) locks(s *tally.Settings) ([]*lock, error) {
 	servers := o.servers(*s)
-	if err := column.Check(servers); err != nil {
+	if err := deployment.Check(servers); err != nil {
 		return nil, err
 	}
 	all, err := parseLocks(o.Locks.Value, servers)

@@ -9,7 +9,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/testkit/testtier"
 	"lockchaos/workloads"
 )
@@ -103,7 +103,7 @@ func TestTheOutageAgreesWithARecount(t *testing.T) {
 		s := bruteSetting{ttl: float64(2 + d.IntN(12)), work: oneOf(d, 0.01, 0.02, 0.05), downAfter: float64(2 + d.IntN(10)), workers: 2 + d.IntN(7)}
 		s.rest = float64(s.workers) / oneOf(d, 0.5, 1, 2)
 		l := s.locks()[seed%4]
-		a := year.Assumption{Fault: oneOf(d, year.Death, year.Hang, year.Cut, year.Split).Name, Length: d.between(5*time.Second, time.Minute)}
+		a := annual.Assumption{Fault: oneOf(d, annual.Death, annual.Hang, annual.Cut, annual.Split).Name, Length: d.between(5*time.Second, time.Minute)}
 		sc, err := s.scenario(l, a, int(seed)*l.machines)
 		if err != nil {
 			t.Fatal(err)
@@ -120,7 +120,7 @@ func TestTheOutageAgreesWithARecount(t *testing.T) {
 		m := outage.New(r, r.Locks[0], false)
 		m.MeanRest = time.Duration(s.rest * float64(time.Second))
 		got := m.Within(outage.Period{To: facts.Forever}).Lost.Seconds()
-		want, _ := s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split], l.machines < 5)
+		want, _ := s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == annual.Split], l.machines < 5)
 		t.Logf("%s, %s of %s, %+v: %.1f s, recounted %.1f s", l.text, a.Fault, a.Length, s, got, want)
 		if math.Abs(got-want) > want/10+2*s.rest/float64(s.workers) { // two jobs may be just late
 			t.Fail()

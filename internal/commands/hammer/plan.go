@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
@@ -102,7 +102,7 @@ func New(e experiment.Experiment, c Caller) (p *Plan, err error) {
 	if err := p.setWork(o); err != nil {
 		return nil, err
 	}
-	if p.settings.Cores, o.Assume.Value, err = year.Cores(o.Assume.Value); err != nil {
+	if p.settings.Cores, o.Assume.Value, err = annual.Cores(o.Assume.Value); err != nil {
 		return nil, err
 	}
 	p.workload, _ = workloads.Find(p.settings.Workload) // settings has checked it

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"lockchaos/checker/trial"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 )
 
 var formatsInWords = []string{"terminal", "comment", "markdown", "html"}
@@ -77,7 +77,7 @@ func TestOverrunsComeFirstIfTheyDominate(t *testing.T) {
 	if decision := c.Describe().Decision; !strings.HasPrefix(decision, "The choice of servers hardly matters") {
 		t.Errorf("the decision begins with %q", decision)
 	}
-	y.Columns[0].Costs[0].TwoHolders = &year.Estimate{High: 3 / y.AssumptionOf(y.Columns[0].Costs[0].Fault).Rate}
+	y.Columns[0].Costs[0].TwoHolders = &annual.Estimate{High: 3 / y.AssumptionOf(y.Columns[0].Costs[0].Fault).Rate}
 	expectInEachFormat(t, c, "below 5", "server faults cause at most 5.")
 }
 
@@ -123,14 +123,14 @@ func TestACellHasATimeOnlyWithTheDownAfterOfTheEstimate(t *testing.T) {
 }
 
 func TestASnippetCountsAsTestedOnlyIfItsRowHadIt(t *testing.T) {
-	snippet := column.CuresOf("go-redis", column.LostMaster)[0].Advice
+	snippet := deployment.CuresOf("go-redis", deployment.LostMaster)[0].Advice
 	for name, x := range map[string]struct {
-		inRow   *column.Advice
+		inRow   *deployment.Advice
 		outcome trial.Outcome
 		want    string
 	}{
 		"the row had it":          {&snippet, trial.Back, "has tested these settings"},
-		"the row had another one": {&column.Advice{Client: snippet.Client, Code: "other"}, trial.Back, "has not measured these settings"},
+		"the row had another one": {&deployment.Advice{Client: snippet.Client, Code: "other"}, trial.Back, "has not measured these settings"},
 		"the row has no result":   {&snippet, trial.Untested, "has not measured these settings"},
 	} {
 		c := saved(t)

@@ -12,7 +12,7 @@ import (
 
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history/spare"
@@ -239,7 +239,7 @@ func (s *orderedSum) save(runs int) error {
 func (m *random) assignQuickly(j *job) error {
 	s := m.unsaved(j.lock, j.round, roundName, []string{j.guard})
 	s.Faults = nil
-	s, err := column.AsSaved(s)
+	s, err := deployment.AsSaved(s)
 	if err != nil {
 		return err
 	}
@@ -250,7 +250,7 @@ func (m *random) assignQuickly(j *job) error {
 
 // repeatOnDisk saves a simulated job with its page.
 func (j *job) repeatOnDisk(ctx context.Context, batch runner.Batch) (err error) {
-	if j.scenario, err = column.AsSaved(j.scenario); err != nil {
+	if j.scenario, err = deployment.AsSaved(j.scenario); err != nil {
 		return err
 	}
 	return errors.Join(runAndCheck(ctx, batch, []*job{j}), j.savePage(batch.Dir))

@@ -9,10 +9,10 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/cluster"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -35,14 +35,14 @@ func (p *Plan) whyNoRealYear(l *lock) string {
 }
 
 // measureOnServers fills the column of each lab. All faults of all labs run side by side, the longest first.
-func (t *test) measureOnServers(ctx context.Context, labs []*year.Lab, cols []*year.Column) {
+func (t *test) measureOnServers(ctx context.Context, labs []*annual.Lab, cols []*annual.Column) {
 	if len(labs) == 0 {
 		return
 	}
 	batch := t.batch
 	batch.Gate = t.gate()
-	var plans []*year.RealPlan
-	var runs []year.Playable
+	var plans []*annual.RealPlan
+	var runs []annual.Playable
 	for _, lab := range labs {
 		lab.Run = func(s *scenario.Scenario, seed int64, pilot runner.Pilot, load checker.Load) (*checker.Measurement, error) {
 			h, err := unsavedRun(ctx, batch, s, seed, pilot)
@@ -54,10 +54,10 @@ func (t *test) measureOnServers(ctx context.Context, labs []*year.Lab, cols []*y
 		p := t.realPlan(lab)
 		plans, runs = append(plans, p), append(runs, p.All()...)
 	}
-	slices.SortStableFunc(runs, func(a, b year.Playable) int { return cmp.Compare(b.Takes(), a.Takes()) })
+	slices.SortStableFunc(runs, func(a, b annual.Playable) int { return cmp.Compare(b.Takes(), a.Takes()) })
 	t.playOnServers(ctx, runs)
 	// Dozens of starts can overload a busy machine. One run that did not start would void the estimate of its lock.
-	if failed := slices.DeleteFunc(slices.Clone(runs), func(r year.Playable) bool { return !r.HasNotRun() }); len(failed) > 0 && len(failed) < len(runs) {
+	if failed := slices.DeleteFunc(slices.Clone(runs), func(r annual.Playable) bool { return !r.HasNotRun() }); len(failed) > 0 && len(failed) < len(runs) {
 		t.playOnServers(ctx, failed)
 	}
 	for i, p := range plans {
@@ -65,16 +65,16 @@ func (t *test) measureOnServers(ctx context.Context, labs []*year.Lab, cols []*y
 	}
 }
 
-func (t *test) playOnServers(ctx context.Context, runs []year.Playable) {
+func (t *test) playOnServers(ctx context.Context, runs []annual.Playable) {
 	t.meter.followWait("Measuring the cost of each fault for the annual estimate, in "+plural.Count(len(runs), "run")+".", t.timeOf(runs))
-	_ = onAllProcessors(ctx, t.runsAtOnce(year.RealWorkers, inYear), runs, func(r year.Playable) error {
+	_ = onAllProcessors(ctx, t.runsAtOnce(annual.RealWorkers, inYear), runs, func(r annual.Playable) error {
 		r.Play() // a failed run takes only the year of its own lock
 		return nil
 	})
 }
 
 // realPlan also finds out whether the lock has a watchdog, if the estimate depends on that.
-func (p *Plan) realPlan(lab *year.Lab) *year.RealPlan {
+func (p *Plan) realPlan(lab *annual.Lab) *annual.RealPlan {
 	plan := lab.PlanReal(p.year.Assumed)
 	if p.year.CountsExpiries() && !lab.Lock.Lock.Watchdog {
 		plan.AskForRenewals()
@@ -94,7 +94,7 @@ func (t *test) addViolations(ctx context.Context, x *yearLock) error {
 		if lab == nil || err != nil {
 			return err
 		}
-		twin := year.Column{Name: x.Name}
+		twin := annual.Column{Name: x.Name}
 		if err := t.simulateYear(ctx, lab, &twin); err != nil {
 			return err
 		}
@@ -118,7 +118,7 @@ func (x *yearLock) followsSentinels() bool {
 // builtInLike returns the lab that simulates the built-in lock on the servers of x, or nil if no simulation has them.
 // If the client of x moves to the new master, the built-in lock gets our client settings. Without them, go-redis would
 // wait for the dead master, and add violations that this client cannot have.
-func (p *Plan) builtInLike(x *yearLock) (*year.Lab, error) {
+func (p *Plan) builtInLike(x *yearLock) (*annual.Lab, error) {
 	own, text := x.lab.Lock, "single"
 	switch sys := own.System; {
 	case sys.Service != cluster.KindRedis || sys.Sharded:
@@ -128,9 +128,9 @@ func (p *Plan) builtInLike(x *yearLock) (*year.Lab, error) {
 	case sys.Nodes > 1:
 		text = lockspec.Named("redlock", lockspec.Set(lockspec.Nodes, sys.Nodes)).String()
 	}
-	columns, err := column.Parse([]string{text}, p.year.servers)
+	columns, err := deployment.Parse([]string{text}, p.year.servers)
 	if err == nil && x.followsSentinels() {
-		columns, err = column.Parse([]string{columns[0].Cures(column.LostMaster)[0].Lock}, p.year.servers)
+		columns, err = deployment.Parse([]string{columns[0].Cures(deployment.LostMaster)[0].Lock}, p.year.servers)
 	}
 	if err != nil {
 		return nil, err
@@ -142,17 +142,17 @@ func (p *Plan) builtInLike(x *yearLock) (*year.Lab, error) {
 }
 
 // timeOf returns how long some runs take side by side.
-func (p *Plan) timeOf(runs []year.Playable) time.Duration {
+func (p *Plan) timeOf(runs []annual.Playable) time.Duration {
 	var lengths []time.Duration
 	for _, r := range runs {
 		lengths = append(lengths, r.Takes())
 	}
-	return p.sideBySide(lengths, year.RealWorkers, inYear)
+	return p.sideBySide(lengths, annual.RealWorkers, inYear)
 }
 
 // expectedRealYear is a first guess for the meter.
 func (p *Plan) expectedRealYear() time.Duration {
-	var runs []year.Playable
+	var runs []annual.Playable
 	for _, l := range p.locks {
 		if lab, err := p.labOf(l.Text); err == nil && !lab.Scenario.RunsOn(scenario.Simulation) && p.whyNoRealYear(l) == "" {
 			runs = append(runs, p.realPlan(lab).All()...)
@@ -163,10 +163,10 @@ func (p *Plan) expectedRealYear() time.Duration {
 
 // expectedCures returns the time of the runs with client settings. A client that has stayed away in the table is likely to get them.
 func (t *test) expectedCures(plain []*yearLock) time.Duration {
-	var runs []year.Playable
+	var runs []annual.Playable
 	for _, x := range plain {
 		work := t.counted(x.of).Trials().WorstWork()
-		stayedAway := (work == trial.Down || work == trial.Stuck) && catalogue.Recommended(x.of.Column) != ""
+		stayedAway := (work == trial.Down || work == trial.Stuck) && catalogue.Recommended(x.of.Deployment) != ""
 		if stayedAway && x.Unmeasured == "" && !x.lab.Scenario.RunsOn(scenario.Simulation) {
 			runs = append(runs, t.realPlan(x.lab).All()...)
 		}
@@ -179,13 +179,13 @@ func (t *test) expectedCures(plain []*yearLock) time.Duration {
 func (p *Plan) timeForSlowClient() (more time.Duration) {
 	mayStrand := p.isSideBySide() || slices.ContainsFunc(p.kinds, func(k *catalogue.Fault) bool { return k.Moves })
 	if mayStrand && slices.ContainsFunc(p.locks, func(l *lock) bool { return l.External() }) {
-		more = max(tally.Patience, 3*p.settings.TTL) + year.LongestBackoff
+		more = max(tally.Patience, 3*p.settings.TTL) + annual.LongestBackoff
 	}
 	if p.year == nil {
 		return more
 	}
 	if again := p.expectedRealYear(); again > 0 {
-		more += again + year.LongestBackoff
+		more += again + annual.LongestBackoff
 	}
 	return more
 }

@@ -9,8 +9,8 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/cluster/local"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -98,13 +98,13 @@ func TestRealServersGiveNoYearIfPacketsCannotBeDropped(t *testing.T) {
 }
 
 // byRealPlan plays the runs that real servers would get. The simulation stands in for them. change may be nil.
-func byRealPlan(t *testing.T, o request, change func(*scenario.Scenario)) year.Column {
+func byRealPlan(t *testing.T, o request, change func(*scenario.Scenario)) annual.Column {
 	t.Helper()
 	return byEditedHistories(t, o, change, func(*history.History) {})
 }
 
 // byEditedHistories also lets a test change the history of each run before it is measured.
-func byEditedHistories(t *testing.T, o request, change func(*scenario.Scenario), edit func(*history.History)) year.Column {
+func byEditedHistories(t *testing.T, o request, change func(*scenario.Scenario), edit func(*history.History)) annual.Column {
 	t.Helper()
 	c := planned(t, o)
 	lab, err := c.labOf(o.Locks.Value[0])
@@ -169,7 +169,7 @@ func TestAWorkerThatAloneStaysAwayNeverRecovers(t *testing.T) {
 		cut.Kind, cut.Hosts, cut.For, cut.Most = "partition", []string{scenario.HostName(0)}, 2*s.Deadline, 2*s.Deadline
 		s.Faults = append(s.Faults, cut)
 	})
-	if cost := col.Cost(year.Hang.Name); cost == nil || !cost.IsEndless || col.FitsBudget {
+	if cost := col.Cost(annual.Hang.Name); cost == nil || !cost.IsEndless || col.FitsBudget {
 		t.Errorf("%+v", col)
 	}
 }
@@ -249,8 +249,8 @@ func TestRealServersAndTheSimulationAgreeOnAYear(t *testing.T) {
 	}
 	defer servers.Close()
 	batch.World = runner.WorldOf(servers.Up)
-	var labs []*year.Lab
-	var cols []*year.Column
+	var labs []*annual.Lab
+	var cols []*annual.Column
 	for _, l := range c.locks {
 		x := c.yearLockOf(l, l.Text)
 		labs, cols = append(labs, x.lab), append(cols, &x.Column)
@@ -308,7 +308,7 @@ func hideStranding(h *history.History) {
 // A client without a timeout can hang in each worker, so that no grant shows that the servers are back.
 func TestWorkersThatAllStayAwayAfterAProvedRepairNeverRecover(t *testing.T) {
 	col := byEditedHistories(t, withYear(t, options(0, "none", "single"), only("hangs=1/year")...), strandAll, hideStranding)
-	if cost := col.Cost(year.Hang.Name); cost == nil || !cost.IsEndless {
+	if cost := col.Cost(annual.Hang.Name); cost == nil || !cost.IsEndless {
 		t.Errorf("expected a client that never recovers, got %+v", col)
 	}
 }

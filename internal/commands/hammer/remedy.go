@@ -9,7 +9,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/workloads/workload"
 )
@@ -31,7 +31,7 @@ func waitsFor(l *lock) tally.Wait {
 }
 
 // fixOf returns the advice against that wait if the user has chosen the client, or else nil.
-func fixOf(l *lock) *column.Advice {
+func fixOf(l *lock) *deployment.Advice {
 	if cures := l.Cures(l.Trouble()); l.External() && waitsFor(l) != "" && len(cures) > 0 {
 		return &cures[len(cures)-1].Advice
 	}
@@ -83,7 +83,7 @@ func untriedRemedy(l *tally.Lock, k *catalogue.Fault) *tally.Remedy {
 		}
 		return nil
 	}
-	cures := column.CuresOf(cmp.Or(column.WithVersion(l.Client, l.Name), l.SeenClient()), k.Name)
+	cures := deployment.CuresOf(cmp.Or(deployment.WithVersion(l.Client, l.Name), l.SeenClient()), k.Name)
 	if cures == nil {
 		return nil
 	}
@@ -92,7 +92,7 @@ func untriedRemedy(l *tally.Lock, k *catalogue.Fault) *tally.Remedy {
 	return remedy
 }
 
-func remedyOf(m column.Cure) *tally.Remedy {
+func remedyOf(m deployment.Cure) *tally.Remedy {
 	return &tally.Remedy{Advice: m.Advice, Lock: m.Lock}
 }
 

@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 )
 
 // This file checks what a reviewer reads on the first screen of the page, and in its sum.
 
-func revised(t *testing.T, change func(*year.Year)) *hammered {
+func revised(t *testing.T, change func(*annual.Year)) *hammered {
 	t.Helper()
 	c := saved(t)
 	change(c.result.Year)
@@ -21,7 +21,7 @@ func revised(t *testing.T, change func(*year.Year)) *hammered {
 }
 
 func TestEachAdvisedSetUpHasItsZones(t *testing.T) {
-	c := revised(t, func(y *year.Year) { y.Budget = 100 * time.Minute })
+	c := revised(t, func(y *annual.Year) { y.Budget = 100 * time.Minute })
 	page := plainWords(t, c, "html")
 	for _, words := range []string{"% uptime or more, use Sentinel across three zones.", "Sentinel across three zones and Redlock (5) with our redsync wrapper across three zones meet", "h or more, use Sentinel across three zones."} {
 		if !strings.Contains(page, words) {
@@ -32,18 +32,18 @@ func TestEachAdvisedSetUpHasItsZones(t *testing.T) {
 
 func TestABudgetInMinutesIsNoLongPercentage(t *testing.T) {
 	for budget, want := range map[time.Duration]string{
-		120 * time.Minute: "one Redis is the smallest set-up that meets the budget of 120 minutes.",
-		time.Second * 6:   "the budget of 0.1 minutes. The set-up with the least downtime",
-		year.Length / 200: "one Redis is the smallest set-up that meets 99.5 %.",
+		120 * time.Minute:   "one Redis is the smallest set-up that meets the budget of 120 minutes.",
+		time.Second * 6:     "the budget of 0.1 minutes. The set-up with the least downtime",
+		annual.Length / 200: "one Redis is the smallest set-up that meets 99.5 %.",
 	} {
-		expectInEachFormat(t, revised(t, func(y *year.Year) { y.Budget = budget }), want)
+		expectInEachFormat(t, revised(t, func(y *annual.Year) { y.Budget = budget }), want)
 	}
 }
 
 func TestTheFirstScreenSaysWhatTheViolationsRestOn(t *testing.T) {
-	c := revised(t, func(y *year.Year) {
+	c := revised(t, func(y *annual.Year) {
 		for i := range y.Columns[:3] {
-			y.Columns[i].IsReal, y.Columns[i].ViolationsFrom, y.Columns[i].Renews = true, year.BySimulation, true
+			y.Columns[i].IsReal, y.Columns[i].ViolationsFrom, y.Columns[i].Renews = true, annual.BySimulation, true
 		}
 	})
 	opening, _, _ := strings.Cut(plainWords(t, c, "html"), "How the annual estimate adds up")
@@ -58,9 +58,9 @@ func TestTheFirstScreenSaysWhatTheViolationsRestOn(t *testing.T) {
 }
 
 func TestTheSumOfARangeHasBothEndsOfEachPart(t *testing.T) {
-	c := revised(t, func(y *year.Year) {
-		*y.Columns[1].Cost(year.Death.Name) = year.Cost{
-			Fault: year.Death.Name, Times: 3, Curve: []year.Point{{Length: 5 * time.Minute, Seconds: 100}}, Slope: 0.5, IsRange: true, TwoHolders: &year.Estimate{Mean: 0.0126},
+	c := revised(t, func(y *annual.Year) {
+		*y.Columns[1].Cost(annual.Death.Name) = annual.Cost{
+			Fault: annual.Death.Name, Times: 3, Curve: []annual.Point{{Length: 5 * time.Minute, Seconds: 100}}, Slope: 0.5, IsRange: true, TwoHolders: &annual.Estimate{Mean: 0.0126},
 		}
 	})
 	page := plainWords(t, c, "html")
@@ -76,9 +76,9 @@ func TestTheSumOfARangeHasBothEndsOfEachPart(t *testing.T) {
 
 func TestAdviceFromPercentilesNamesTheHeavierTail(t *testing.T) {
 	with := func(work string, ttl time.Duration) *hammered {
-		return revised(t, func(y *year.Year) {
+		return revised(t, func(y *annual.Year) {
 			var err error
-			if y.Work, err = year.ReadWork(work, ttl); err != nil {
+			if y.Work, err = annual.ReadWork(work, ttl); err != nil {
 				t.Fatal(err)
 			}
 			y.TTL, y.Workers, y.Keys, y.Jobs, y.LeastWork, y.MostWork = ttl, 12, 150, 0.5, y.Work.Mean, y.Work.Mean
@@ -95,10 +95,10 @@ func TestAdviceFromPercentilesNamesTheHeavierTail(t *testing.T) {
 }
 
 func TestAResultOfRealServersSaysWhatItHasNotMeasured(t *testing.T) {
-	c := revised(t, func(y *year.Year) {
+	c := revised(t, func(y *annual.Year) {
 		for i := range y.Columns {
 			col := &y.Columns[i]
-			col.IsReal, col.ViolationsFrom, col.Cost(year.Jump.Name).Tries = true, year.BySimulation, 0
+			col.IsReal, col.ViolationsFrom, col.Cost(annual.Jump.Name).Tries = true, annual.BySimulation, 0
 		}
 	})
 	if page := plainWords(t, c, "html"); !strings.Contains(page, "has its clock set forward (60 s) not measured") || strings.Contains(page, "soon returns n/a untested") {

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"strings"
 
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/text/program"
 )
 
 // ErrUnmeasured is wrapped by the error of Revise if only a new test can answer. That error names the command.
-var ErrUnmeasured = year.ErrUnmeasured
+var ErrUnmeasured = annual.ErrUnmeasured
 
 // Revise gives a saved year other values of --assume and --budget. It simulates nothing.
 func (r *Result) Revise(assume []string, budget string) error {

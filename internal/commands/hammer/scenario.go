@@ -7,11 +7,11 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -95,7 +95,7 @@ func (p *Plan) addTimeLimits(s *scenario.Scenario, l *lock, r round) {
 	}
 	patience := max(surely*max(ttl, set.MostWork), leastPatience) * time.Duration(holdsForAWrite(set))
 	if p.isSideBySide() { // each long lease counts. A late acquire can cost a second one, after TCP has retransmitted it
-		patience = min(patience, 2*max(ttl, set.MostWork)*time.Duration(holdsForAWrite(set))+year.LongestBackoff)
+		patience = min(patience, 2*max(ttl, set.MostWork)*time.Duration(holdsForAWrite(set))+annual.LongestBackoff)
 	}
 	patience = max(patience, l.Timers().Recovery()+leastPatience/2)
 	s.Deadline = locks.Duration(end + patience)
@@ -147,7 +147,7 @@ func protects(f workload.Form) bool {
 
 // experiment returns one round for one lock, as a file would give it.
 func (p *Plan) experiment(l *lock, r round, name string, guards ...string) (*scenario.Scenario, error) {
-	return column.AsSaved(p.unsaved(l, r, name, guards))
+	return deployment.AsSaved(p.unsaved(l, r, name, guards))
 }
 
 func (p *Plan) unsaved(l *lock, r round, name string, guards []string) *scenario.Scenario {

@@ -8,7 +8,7 @@ import (
 	"lockchaos/checker/diagnosis"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 )
 
 var allFormats = []string{"terminal", "verbose", "comment", "markdown", "html", "json"}
@@ -26,7 +26,7 @@ func TestASavedResultShowsTodaysAdvice(t *testing.T) {
 				t.Errorf("the %s has %q", format, withdrawn)
 			}
 		}
-		if format != "json" && (strings.Contains(text, "locks:=") || !strings.Contains(text, column.Manual)) {
+		if format != "json" && (strings.Contains(text, "locks:=") || !strings.Contains(text, deployment.Manual)) {
 			t.Errorf("the %s has a snippet that its choice does not need, or no link", format)
 		}
 	}
@@ -57,7 +57,7 @@ func TestASavedResultOfAnOldRedissonHasNoPing(t *testing.T) {
 
 // Promise: no format shows a snippet without its conditions.
 func TestEachFormatShowsANeededSnippetWithItsConditions(t *testing.T) {
-	goRedis := column.Current("go-redis", column.LostMaster)
+	goRedis := deployment.Current("go-redis", deployment.LostMaster)
 	for name, change := range map[string]func(*tally.Result){
 		"the choice depends on it": func(r *tally.Result) { r.Year.Take = "Sentinel with client settings" },
 		"the user's year was long": func(r *tally.Result) { r.Year.Columns[1].IsReal = true },

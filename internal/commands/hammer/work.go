@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"lockchaos/checker/outage"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/input"
@@ -33,7 +33,7 @@ const (
 // jobLength is the value of --work. With a distribution, least and most are its mean.
 type jobLength struct {
 	least, most  time.Duration
-	distribution *year.Distribution
+	distribution *annual.Distribution
 }
 
 // readWork reads a time, a range such as 0s-2s, or what odds takes for its --work.
@@ -45,7 +45,7 @@ func readWork(text string, ttl time.Duration) (w jobLength, err error) {
 	least, errFrom := duration.Parse(from)
 	most, errTo := duration.Parse(to)
 	if errFrom != nil && errTo != nil {
-		if w.distribution, err = year.ReadWork(text, ttl); err != nil {
+		if w.distribution, err = annual.ReadWork(text, ttl); err != nil {
 			return w, input.BadValue("work", "%q: %w", text, err)
 		}
 		least, most, errFrom, errTo = w.distribution.Mean, w.distribution.Mean, nil, nil
@@ -117,7 +117,7 @@ func shortenRealQueue(s *tally.Settings, downAfter time.Duration) {
 	}
 	shortenLease(s, max(shortLease, 3*downAfter))
 	shortenWork(s, mostLeases*float64(s.TTL)/float64(s.MostWork))
-	s.Workers = min(s.Workers, year.RealWorkers)
+	s.Workers = min(s.Workers, annual.RealWorkers)
 }
 
 // shortened leaves a job the time that the default one has.

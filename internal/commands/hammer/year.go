@@ -10,8 +10,8 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/commands/hammer/year"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/commands/hammer/annual"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/runner"
@@ -27,13 +27,13 @@ import (
 
 // yearPlan is a year before its costs are measured.
 type yearPlan struct {
-	year.Year
+	annual.Year
 	servers experiment.Servers
 	bubble  func(func())
 	// guessed is about how long all simulated columns take, and simulated the part of that for the finished ones.
 	guessed, simulated time.Duration
 	// builtIn has the simulated built-in lock that gives a lock on real servers its violations.
-	builtIn map[likeness]*year.Column
+	builtIn map[likeness]*annual.Column
 	// mayUseServers is set if a lock that cannot be simulated gets its year on real servers.
 	mayUseServers bool
 	isInSuite     bool
@@ -43,12 +43,12 @@ type yearPlan struct {
 const usualJobs, usualLoad = 2.0, 0.5
 
 // longestRest fits into a time.Duration. Rarer jobs would meet a fault with the same chance.
-const longestRest = 100 * year.Length
+const longestRest = 100 * annual.Length
 
 // planYear checks the assumptions. It returns nil for a call without a year.
 func (p *Plan) planYear(o request) (*yearPlan, error) {
 	s := p.settings
-	managed, others, err := year.UsualManaged.With(o.Assume.Value)
+	managed, others, err := annual.UsualManaged.With(o.Assume.Value)
 	if err != nil {
 		return nil, err
 	}
@@ -56,13 +56,13 @@ func (p *Plan) planYear(o request) (*yearPlan, error) {
 		if i := slices.IndexFunc(o.Assume.Value, func(text string) bool { return !slices.Contains(others, text) }); i >= 0 {
 			return nil, input.BadValue("assume", "%q: it needs a managed Redis, as with --nodes managed. For Sentinel, pass --down-after", o.Assume.Value[i])
 		}
-		managed = year.Managed{}
+		managed = annual.Managed{}
 	}
-	assumed, jobs, err := year.Assume(others)
+	assumed, jobs, err := annual.Assume(others)
 	if err != nil {
 		return nil, err
 	}
-	budget, err := year.ReadBudget(o.Budget.Value)
+	budget, err := annual.ReadBudget(o.Budget.Value)
 	if err != nil {
 		return nil, err
 	}
@@ -70,10 +70,10 @@ func (p *Plan) planYear(o request) (*yearPlan, error) {
 	if o.narrowsFaults() && !isAsked {
 		return nil, nil
 	}
-	y := &yearPlan{bubble: o.Bubble, builtIn: map[likeness]*year.Column{}, isInSuite: o.InSuite, mayUseServers: isAsked || !o.InSuite && o.World.Value != scenario.Remote}
+	y := &yearPlan{bubble: o.Bubble, builtIn: map[likeness]*annual.Column{}, isInSuite: o.InSuite, mayUseServers: isAsked || !o.InSuite && o.World.Value != scenario.Remote}
 	y.servers = o.servers(s) // its times are those of production, so they count as given
-	y.servers.TTL, y.servers.DownAfter = experiment.Given(o.leaseOfYear()), experiment.Given(o.DownAfter.Or(column.StockDownAfter))
-	y.Year = year.Year{
+	y.servers.TTL, y.servers.DownAfter = experiment.Given(o.leaseOfYear()), experiment.Given(o.DownAfter.Or(deployment.StockDownAfter))
+	y.Year = annual.Year{
 		TTL: y.servers.TTL.Value, Workers: o.Workers.Value, Keys: max(1, o.Keys.Value), Cores: cmp.Or(s.Cores, locks.DefaultCores),
 		LeastWork: p.work.least, MostWork: p.work.most, Work: p.work.distribution,
 		Managed: managed, Budget: budget, Assumed: assumed, IsUnguarded: slices.Equal(p.guards, []string{workload.None}),
@@ -84,7 +84,7 @@ func (p *Plan) planYear(o request) (*yearPlan, error) {
 	return y, nil
 }
 
-func (o request) leaseOfYear() time.Duration { return o.TTL.Or(column.RedsyncTTL) }
+func (o request) leaseOfYear() time.Duration { return o.TTL.Or(deployment.RedsyncTTL) }
 
 // setLoad takes the user's jobs in a second, or 0.
 func (p *yearPlan) setLoad(o request, jobs float64) error {
@@ -96,7 +96,7 @@ func (p *yearPlan) setLoad(o request, jobs float64) error {
 	case jobs*work > atOnce:
 		return input.BadValue("assume", "jobs=%g/s: %s can serve only %.3g/s, because each job works for %s. If the jobs take different locks, give their number as --keys",
 			jobs, plural.Count(p.Keys, "lock"), atOnce/work, o.Work.Value)
-	case jobs > 0 && jobs*year.Length.Seconds() < 0.999:
+	case jobs > 0 && jobs*annual.Length.Seconds() < 0.999:
 		return input.BadValue("assume", "jobs: expected at least 1/year")
 	case jobs == 0 && o.Rest.Given:
 		p.Rest, p.Jobs = o.Rest.Value, min(workers/max(o.Rest.Value.Seconds()+work, 1e-6), atOnce/work)
@@ -122,9 +122,9 @@ func (o request) refuseYearFlags() error {
 
 // yearLock is a column of the year, before and after its measurement.
 type yearLock struct {
-	year.Column
+	annual.Column
 	of  *lock
-	lab *year.Lab
+	lab *annual.Lab
 }
 
 // measureYear measures each lock, and then the cures for a needless outage. A lock whose year has failed says so in its column.
@@ -179,7 +179,7 @@ func (t *test) measureYear(ctx context.Context) error {
 // yearLockOf prepares a lock of the call, with the settings in text.
 func (p *Plan) yearLockOf(l *lock, text string) *yearLock {
 	x := &yearLock{of: l}
-	x.Column = year.Column{Name: l.name, Lock: text, Machines: l.Machines, Voters: cmp.Or(l.System.Sentinels, l.Machines), Client: l.Client, Renews: l.Lock.Watchdog}
+	x.Column = annual.Column{Name: l.name, Lock: text, Machines: l.Machines, Voters: cmp.Or(l.System.Sentinels, l.Machines), Client: l.Client, Renews: l.Lock.Watchdog}
 	var err error
 	switch x.lab, err = p.labOf(text); {
 	case err != nil:
@@ -198,15 +198,15 @@ func (p *Plan) differsFromYear(l *lock) bool {
 	if p.year == nil || l.isBeside || l.System.Sentinels == 0 {
 		return false
 	}
-	inYear, err := column.Parse([]string{l.Text}, p.year.servers)
+	inYear, err := deployment.Parse([]string{l.Text}, p.year.servers)
 	return err == nil && inYear[0].Setup.DownAfter != l.Setup.DownAfter
 }
 
 // measureAll simulates each lock that it can, and gives the others real servers.
 func (t *test) measureAll(ctx context.Context, all []*yearLock) {
 	var onServers []*yearLock
-	var labs []*year.Lab
-	var cols []*year.Column
+	var labs []*annual.Lab
+	var cols []*annual.Column
 	for _, x := range all {
 		switch {
 		case x.Unmeasured != "":
@@ -230,17 +230,17 @@ func (t *test) measureAll(ctx context.Context, all []*yearLock) {
 }
 
 // labOf shortens a long lease if the lock needs real servers.
-func (p *Plan) labOf(text string) (*year.Lab, error) {
+func (p *Plan) labOf(text string) (*annual.Lab, error) {
 	servers := p.year.servers
-	columns, err := column.Parse([]string{text}, servers)
+	columns, err := deployment.Parse([]string{text}, servers)
 	if err != nil {
 		return nil, err
 	}
-	servers.TTL.Value = year.RealLease(servers.TTL.Value, columns[0], p.year.Managed)
+	servers.TTL.Value = annual.RealLease(servers.TTL.Value, columns[0], p.year.Managed)
 	if s := columns[0].Scenario(); s.RunsOn(scenario.Simulation) || servers.TTL.Value == p.year.TTL {
 		return p.labFor(columns[0])
 	}
-	if columns, err = column.Parse([]string{text}, servers); err != nil {
+	if columns, err = deployment.Parse([]string{text}, servers); err != nil {
 		return nil, err
 	}
 	lab, err := p.labFor(columns[0])
@@ -249,7 +249,7 @@ func (p *Plan) labOf(text string) (*year.Lab, error) {
 }
 
 // labFor gives a lock the timers of Redis, and workers that neither collide on purpose nor have a fence.
-func (p *Plan) labFor(l *column.Column) (lab *year.Lab, err error) {
+func (p *Plan) labFor(l *deployment.Deployment) (lab *annual.Lab, err error) {
 	y, set, given := p.year, p.settings, l.Spec.Settings
 	set.LeastWork, set.MostWork = y.LeastWork, y.MostWork
 	l.Setup.StockTimers = l.System.Sentinels > 0
@@ -262,10 +262,10 @@ func (p *Plan) labFor(l *column.Column) (lab *year.Lab, err error) {
 	s.Workload.Retry = scenario.Retries(retryFor(set.Rest))
 	s.Deadline = locks.Duration(maxFor)
 	s.Expect = map[string]scenario.Expect{workload.None: {Outcome: scenario.AnyOutcome}}
-	lab = &year.Lab{Lock: l, Managed: y.Managed, Rest: y.Rest, Keys: y.Keys, Seed: set.Seed, Run: y.simulate}
+	lab = &annual.Lab{Lock: l, Managed: y.Managed, Rest: y.Rest, Keys: y.Keys, Seed: set.Seed, Run: y.simulate}
 	isStock := l.Stock && (l.Theirs == nil || given[len(given)-1].Name == lockspec.Stock) && y.servers.Persistence.Value == "" && given.Value(lockspec.Persistence) == ""
 	lab.HasSnapshots = isStock || l.Setup.Persistence == cluster.PersistSnapshots
-	lab.Scenario, err = column.AsSaved(&s)
+	lab.Scenario, err = deployment.AsSaved(&s)
 	if err != nil {
 		return lab, err
 	}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"lockchaos/internal/cluster/sim/vtime"
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/odds"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/testtier"
@@ -20,7 +20,7 @@ import (
 
 // only sets the rate of each other fault to zero.
 func only(assumptions ...string) []string {
-	for _, f := range year.Faults() {
+	for _, f := range annual.Faults() {
 		if !slices.ContainsFunc(assumptions, func(a string) bool { return strings.HasPrefix(a, f.Name+"=") }) {
 			assumptions = append(assumptions, f.Name+"=0")
 		}
@@ -34,14 +34,14 @@ func withYear(t *testing.T, o request, assume ...string) request {
 }
 
 // yearAlone measures a year without the cells.
-func yearAlone(t *testing.T, o request) *year.Year {
+func yearAlone(t *testing.T, o request) *annual.Year {
 	t.Helper()
 	c, err := planOf(o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, l := range c.locks {
-		col := year.Column{Name: l.name, Machines: l.Machines}
+		col := annual.Column{Name: l.name, Machines: l.Machines}
 		lab, err := c.labOf(l.Text)
 		if err == nil {
 			err = lab.Measure(&col, c.year.Assumed, func(n int, do func(int) error) error { return eachNumber(t.Context(), runtime.GOMAXPROCS(0), n, do) })
@@ -189,14 +189,14 @@ func TestAnInconclusiveTestGivesNoAdvice(t *testing.T) {
 func TestTheChoiceFlipsNearThePrintedLength(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	with := func(length time.Duration) *year.Year {
+	with := func(length time.Duration) *annual.Year {
 		o := withYear(t, options(0, "", "sentinel"), only("splits=8/year,"+length.String())...)
 		o.Budget = given("3m")
 		return yearAlone(t, o)
 	}
 	y := with(time.Minute)
-	y.Assumed = slices.DeleteFunc(y.Assumed, func(a year.Assumption) bool { return a.Rate == 0 })
-	isWithin := func(y *year.Year) bool { return y.Columns[0].Without.Mean <= y.Budget.Minutes() }
+	y.Assumed = slices.DeleteFunc(y.Assumed, func(a annual.Assumption) bool { return a.Rate == 0 })
+	isWithin := func(y *annual.Year) bool { return y.Columns[0].Without.Mean <= y.Budget.Minutes() }
 	for y.Assumed[0].Length > 0 && !isWithin(y) {
 		y.Assumed[0].Length -= time.Second
 		if err := y.Decide(); err != nil {

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -46,7 +46,7 @@ func (s bruteSetting) locks() []bruteLock {
 }
 
 // faults returns the faults of a scenario, and the time of the last repair.
-func (l bruteLock) faults(a year.Assumption, machine int, at float64, s bruteSetting) (all []string, end float64) {
+func (l bruteLock) faults(a annual.Assumption, machine int, at float64, s bruteSetting) (all []string, end float64) {
 	on := func(i int) string {
 		if l.text == "sentinel" {
 			return fmt.Sprintf("n%d, s%[1]d", i)
@@ -54,7 +54,7 @@ func (l bruteLock) faults(a year.Assumption, machine int, at float64, s bruteSet
 		return fmt.Sprint("n", i)
 	}
 	add := func(keys string, length float64) {
-		if s.isSilent && slices.Contains([]*year.Fault{year.Death, year.Cut, year.Split, year.Zone}, a.Kind()) {
+		if s.isSilent && slices.Contains([]*annual.Fault{annual.Death, annual.Cut, annual.Split, annual.Zone}, a.Kind()) {
 			keys += ", silent: true"
 		}
 		all = append(all, fmt.Sprintf("{fault: %s, from: at %.3fs, for: %gs, most: %gs, optional: true}", keys, at, length, length+60))
@@ -62,17 +62,17 @@ func (l bruteLock) faults(a year.Assumption, machine int, at float64, s bruteSet
 	}
 	length := a.Length.Seconds()
 	switch a.Kind() {
-	case year.Death, year.Crash:
+	case annual.Death, annual.Crash:
 		add("crash-node, nodes: ["+on(machine)+"]", max(length, l.staysDown))
-	case year.Zone:
-		for i := 1 + (machine-1)%year.Zones; i <= l.machines; i += year.Zones {
+	case annual.Zone:
+		for i := 1 + (machine-1)%annual.Zones; i <= l.machines; i += annual.Zones {
 			add("crash-node, nodes: ["+on(i)+"]", max(length, l.staysDown))
 		}
-	case year.Hang:
+	case annual.Hang:
 		add("pause-node, nodes: ["+on(machine)+"]", length)
-	case year.Split:
+	case annual.Split:
 		add("partition, how: split, hosts: [w1], nodes: ["+on(machine)+"]", length)
-	case year.Cut:
+	case annual.Cut:
 		var sources []string
 		for i := range s.workers {
 			sources = append(sources, scenario.HostName(i))
@@ -83,9 +83,9 @@ func (l bruteLock) faults(a year.Assumption, machine int, at float64, s bruteSet
 			add("partition, hosts: ["+on(machine)+"], nodes: ["+others+"]", length)
 		}
 		add("partition, hosts: ["+strings.Join(sources, ", ")+"], nodes: ["+on(machine)+"]", length)
-	case year.Jump:
+	case annual.Jump:
 		return []string{fmt.Sprintf("{fault: clock-jump, nodes: [n%d], by: %gs, from: at %.3fs}", machine, length, at)}, at
-	case year.Upgrade:
+	case annual.Upgrade:
 		for i := l.machines; i > 0; i-- {
 			if i == 1 && l.text == "sentinel" {
 				add("failover, how: command", 1)
@@ -98,7 +98,7 @@ func (l bruteLock) faults(a year.Assumption, machine int, at float64, s bruteSet
 	return all, end
 }
 
-func (s bruteSetting) scenario(l bruteLock, a year.Assumption, try int) (*scenario.Scenario, error) {
+func (s bruteSetting) scenario(l bruteLock, a annual.Assumption, try int) (*scenario.Scenario, error) {
 	rng := rand.New(rand.NewPCG(uint64(try), uint64(len(a.Fault))))
 	times := func(draw func() float64) string {
 		var all []string
@@ -114,7 +114,7 @@ func (s bruteSetting) scenario(l bruteLock, a year.Assumption, try int) (*scenar
 		end += min(120, a.Length.Seconds())
 	}
 	nodes := l.nodes
-	if a.Kind() == year.Upgrade && l.staysDown == 0 { // a Redis saves when it shuts down
+	if a.Kind() == annual.Upgrade && l.staysDown == 0 { // a Redis saves when it shuts down
 		nodes = strings.TrimPrefix(nodes+", persistence: everysec", ", ")
 	}
 	text := fmt.Sprintf(`{name: year/brute, about: one unaimed fault, lock: {%s, ttl: %gs}, nodes: {%s}, hosts: %d, guards: [none], control: none,
@@ -211,7 +211,7 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 	o.Keys = given(s.keys)
 	y, p := yearAlone(t, o), yearPlan{bubble: o.Bubble}
 	var minutes, backOff, broken, below, above float64
-	for _, a := range slices.DeleteFunc(slices.Clone(y.Assumed), func(a year.Assumption) bool { return a.Rate == 0 }) {
+	for _, a := range slices.DeleteFunc(slices.Clone(y.Assumed), func(a annual.Assumption) bool { return a.Rate == 0 }) {
 		without, anyway, broke := make([]float64, tries), make([]float64, tries), make([]bool, tries)
 		err := eachNumber(t.Context(), runtime.GOMAXPROCS(0), tries, func(i int) error {
 			sc, err := s.scenario(l, a, i)
@@ -221,7 +221,7 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 			count := func() (float64, bool) {
 				h, failed := p.play(sc, int64(1000+i), s.onKeys(sc, i))
 				err = errors.Join(err, failed)
-				return s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == year.Split], l.machines < 5)
+				return s.bruteCount(h, map[bool]string{true: "w1"}[a.Kind() == annual.Split], l.machines < 5)
 			}
 			without[i], broke[i] = count()
 			if l.text == "redlock:hardened" { // this count takes its back-off for an outage. The fault displaces an unknown part of that
@@ -235,10 +235,10 @@ func (s bruteSetting) check(t *testing.T, l bruteLock, tries int, assume ...stri
 		}
 		times, n, sum := a.Rate*float64(l.machines), 0, 0.0
 		switch a.Kind() {
-		case year.Upgrade:
+		case annual.Upgrade:
 			times = a.Rate
-		case year.Zone:
-			times = a.Rate * float64(min(l.machines, year.Zones))
+		case annual.Zone:
+			times = a.Rate * float64(min(l.machines, annual.Zones))
 		}
 		for i := range tries {
 			sum, backOff = sum+without[i], backOff+times*anyway[i]/float64(tries)/60

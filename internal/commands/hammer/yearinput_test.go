@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/odds"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/testtier"
@@ -94,7 +94,7 @@ func TestOddsAndTheEstimateGiveTheSameNumber(t *testing.T) {
 	o := withYear(t, options(0, "", "single"), only("jobs="+in.Rate, "pauses="+in.Pauses)...)
 	o.TTL, o.Work.Value, o.Workers.Value, o.Keys = given(in.TTL), in.Work, in.Workers, given(in.Keys)
 	y := &planned(t, o).year.Year
-	y.Columns = []year.Column{{Name: "one"}}
+	y.Columns = []annual.Column{{Name: "one"}}
 	if err := y.Decide(); err != nil {
 		t.Fatal(err)
 	}
@@ -111,14 +111,14 @@ func TestASavedEstimateOpensNoFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	y := &planned(t, o).year.Year
-	y.Columns = []year.Column{{Name: "one"}}
+	y.Columns = []annual.Column{{Name: "one"}}
 	if err := y.Decide(); err != nil || y.Columns[0].Overrun == 0 {
 		t.Fatalf("%+v, %v", y.Columns[0], err)
 	}
 	if saved := reopened(t, y); saved.Revise(nil, "99%") != nil || saved.Columns[0].Overrun != y.Columns[0].Overrun {
 		t.Error("another budget has lost the overruns")
 	}
-	if err := reopened(t, y).Revise([]string{"pauses=1/day,10s"}, ""); !errors.Is(err, year.ErrUnmeasured) {
+	if err := reopened(t, y).Revise([]string{"pauses=1/day,10s"}, ""); !errors.Is(err, annual.ErrUnmeasured) {
 		t.Errorf("other pauses: %v", err)
 	}
 }
@@ -173,7 +173,7 @@ func TestAShortLeaseOnRealServersGivesTheCostOfALongOne(t *testing.T) {
 		want := yearAlone(t, o).Columns[0]
 		c := planned(t, o)
 		c.year.servers.TTL.Value = time.Minute
-		columns, err := column.Parse(o.Locks.Value, c.year.servers)
+		columns, err := deployment.Parse(o.Locks.Value, c.year.servers)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -190,11 +190,11 @@ func TestAShortLeaseOnRealServersGivesTheCostOfALongOne(t *testing.T) {
 	}
 }
 
-func played(t *testing.T, c *hammered, p *year.RealPlan, machines int) year.Column {
+func played(t *testing.T, c *hammered, p *annual.RealPlan, machines int) annual.Column {
 	for _, r := range p.All() {
 		r.Play()
 	}
-	c.year.Columns = []year.Column{{Name: "real", Machines: machines}}
+	c.year.Columns = []annual.Column{{Name: "real", Machines: machines}}
 	p.Fill(&c.year.Columns[0])
 	if err := c.year.Decide(); err != nil {
 		t.Fatal(err)
@@ -240,7 +240,7 @@ func TestALibraryThatFindsTheNewMasterGetsNoViolationsOfOneThatWaits(t *testing.
 	c := planned(t, o)
 	for slope, want := range map[float64]string{0: "sentinel:read_timeout=1s:max_retries=-1", 0.1: "sentinel"} {
 		x := c.yearLockOf(c.locks[0], c.locks[0].Text)
-		x.Costs = []year.Cost{{Fault: year.Death.Name, Slope: slope}}
+		x.Costs = []annual.Cost{{Fault: annual.Death.Name, Slope: slope}}
 		if lab, err := c.builtInLike(x); err != nil || lab.Lock.Text != want {
 			t.Errorf("with a slope of %g: %v, %s", slope, err, lab.Lock.Text)
 		}
@@ -255,13 +255,13 @@ func TestAManagedRedisGetsASettingAgainstEachFailover(t *testing.T) {
 	if lease := x.lab.Scenario.Lock.TTL.D(); x.Unmeasured != "" || lease <= 2*time.Minute || lease >= o.TTL.Value {
 		t.Fatalf("a lease of %s: %s", lease, x.Unmeasured)
 	}
-	x.IsManaged, x.Costs = true, []year.Cost{{Fault: year.Death.Name, Times: 2, IsEndless: true}, {Fault: year.Upgrade.Name, Times: 2, IsEndless: true}}
+	x.IsManaged, x.Costs = true, []annual.Cost{{Fault: annual.Death.Name, Times: 2, IsEndless: true}, {Fault: annual.Upgrade.Name, Times: 2, IsEndless: true}}
 	cured := c.curesOf(x)
-	if len(cured) != 1 || cured[0].Cure.Against != column.Silent || cured[0].SecondCure.Against != column.Demoted {
+	if len(cured) != 1 || cured[0].Cure.Against != deployment.Silent || cured[0].SecondCure.Against != deployment.Demoted {
 		t.Fatalf("%+v", cured)
 	}
 	y := &c.year.Year
-	y.Budget, y.Columns = year.Length/2, []year.Column{x.Column}
+	y.Budget, y.Columns = annual.Length/2, []annual.Column{x.Column}
 	if err := y.Decide(); err != nil || y.Take != "" {
 		t.Errorf("a client that never recovers fits a budget: %v", err)
 	}
@@ -273,12 +273,12 @@ func TestTheEstimateOfAManagedRedis(t *testing.T) {
 	testtier.Needs(t, testtier.Redis)
 	y := called(t, "--locks", "managed", "--faults", "none", "--guard", "none", "--for", "2s", "--work", "2s", "--ttl", "8s", "--assume", "failover=10s", "--assume", "maintenance=5s").result.Year
 	col := y.Columns[0]
-	for fault, seconds := range map[*year.Fault]float64{year.Death: 10, year.Crash: 10, year.Zone: 10, year.Upgrade: 5} {
+	for fault, seconds := range map[*annual.Fault]float64{annual.Death: 10, annual.Crash: 10, annual.Zone: 10, annual.Upgrade: 5} {
 		if cost := col.Cost(fault.Name); cost == nil || 2*cost.Without < 0.5*seconds || 2*cost.Without > seconds+20 {
 			t.Errorf("a failover of %g s after a %s costs %+v: %s", seconds, fault.Noun, cost, col.Unmeasured)
 		}
 	}
-	if col.ViolationsFrom != year.ByModel || col.TwoHolders.Mean == 0 || slices.ContainsFunc(col.Costs, func(c year.Cost) bool { return c.IsEndless }) {
+	if col.ViolationsFrom != annual.ByModel || col.TwoHolders.Mean == 0 || slices.ContainsFunc(col.Costs, func(c annual.Cost) bool { return c.IsEndless }) {
 		t.Errorf("%+v", col)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/engine/scenario"
 )
 
@@ -15,7 +15,7 @@ import (
 
 // guess returns about how long a simulated column takes on a quiet machine. Sentinels exchange messages all the time,
 // and have the most kinds of trial.
-func guess(lab *year.Lab) time.Duration {
+func guess(lab *annual.Lab) time.Duration {
 	ofServer, ofSentinels := 250*time.Millisecond, 3500*time.Millisecond
 	if lab.HasLongRuns() {
 		ofServer, ofSentinels = time.Second, 5*time.Second
@@ -49,7 +49,7 @@ func (p *Plan) expectedYear() time.Duration {
 }
 
 // simulateYear measures one column in passes. Nobody knows their number, so each counts for a share of what is left.
-func (t *test) simulateYear(ctx context.Context, lab *year.Lab, col *year.Column) error {
+func (t *test) simulateYear(ctx context.Context, lab *annual.Lab, col *annual.Column) error {
 	p, left := t.year, guess(lab)
 	p.simulated += left
 	p.guessed = max(p.guessed, p.simulated)

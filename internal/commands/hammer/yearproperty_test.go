@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -39,7 +39,7 @@ func (s randomSetting) assumption() string {
 func drawSetting(t *testing.T, seed int) randomSetting {
 	s := randomSetting{rng: rand.New(rand.NewPCG(uint64(seed), 142))}
 	s.request = withYear(t, options(0, "", []string{"single", "sentinel", "single", "redlock:nodes=3"}[seed%4]))
-	s.fault = []*year.Fault{year.Hang, year.Death, year.Cut, year.Crash, year.Split}[seed%5].Name
+	s.fault = []*annual.Fault{annual.Hang, annual.Death, annual.Cut, annual.Crash, annual.Split}[seed%5].Name
 	s.TTL, s.DownAfter = given(s.time(2*time.Second, time.Minute)), given(s.time(2*time.Second, 30*time.Second))
 	work := s.time(s.TTL.Value/200, s.TTL.Value/4)
 	s.Work.Value, s.Keys = work.String(), given(int(s.between(1, 20_000)))
@@ -48,12 +48,12 @@ func drawSetting(t *testing.T, seed int) randomSetting {
 	return s
 }
 
-func (s randomSetting) measure(t *testing.T, assumption string) *year.Year {
+func (s randomSetting) measure(t *testing.T, assumption string) *annual.Year {
 	s.Assume.Value = only(assumption, fmt.Sprintf("jobs=%.8f/s", s.jobs))
 	return yearAlone(t, s.request)
 }
 
-func reopened(t *testing.T, y *year.Year) (saved *year.Year) {
+func reopened(t *testing.T, y *annual.Year) (saved *annual.Year) {
 	text, err := json.Marshal(y)
 	if err := errors.Join(err, json.Unmarshal(text, &saved)); err != nil {
 		t.Fatal(err)
@@ -61,7 +61,7 @@ func reopened(t *testing.T, y *year.Year) (saved *year.Year) {
 	return saved
 }
 
-func leastMinutes(col year.Column) float64 { return col.Without.Mean - col.Below }
+func leastMinutes(col annual.Column) float64 { return col.Without.Mean - col.Below }
 
 func TestTheArithmeticOfTheEstimateHolds(t *testing.T) {
 	testtier.In(t, testtier.CI, testtier.Hammer)
@@ -85,10 +85,10 @@ func TestTheArithmeticOfTheEstimateHolds(t *testing.T) {
 	}
 }
 
-func checkThatMoreNeverCostsLess(t *testing.T, measured *year.Year, fault string) {
+func checkThatMoreNeverCostsLess(t *testing.T, measured *annual.Year, fault string) {
 	y := reopened(t, measured)
-	y.Assumed = []year.Assumption{y.AssumptionOf(fault)}
-	var before year.Column
+	y.Assumed = []annual.Assumption{y.AssumptionOf(fault)}
+	var before annual.Column
 	for length := 100 * time.Millisecond; length < 3*time.Hour; length += length {
 		y.Assumed[0].Length, y.Assumed[0].Rate = length, y.Assumed[0].Rate*1.01
 		if err := y.Decide(); err != nil {
@@ -103,7 +103,7 @@ func checkThatMoreNeverCostsLess(t *testing.T, measured *year.Year, fault string
 }
 
 // checkTwoTests compares the cost of one fault, if that of the first test is the shorter.
-func checkTwoTests(t *testing.T, short, long *year.Year, fault string) {
+func checkTwoTests(t *testing.T, short, long *annual.Year, fault string) {
 	a, b := short.AssumptionOf(fault), long.AssumptionOf(fault)
 	if least, most := leastMinutes(short.Columns[0])/a.Rate, long.Columns[0].MostMinutes()/b.Rate; a.Length < b.Length && most < least {
 		t.Errorf("a fault of %s costs at least %.3f minutes, and one of %s at most %.3f", a.Length, least, b.Length, most)
@@ -111,7 +111,7 @@ func checkTwoTests(t *testing.T, short, long *year.Year, fault string) {
 }
 
 // checkWhatIf allows a quarter, or a minute, beyond the error of the new test. A wide error is printed, so it may agree by that.
-func checkWhatIf(t *testing.T, measured *year.Year, assumption string, fresh year.Column) {
+func checkWhatIf(t *testing.T, measured *annual.Year, assumption string, fresh annual.Column) {
 	y := reopened(t, measured)
 	switch err := y.Revise([]string{assumption}, ""); {
 	case errors.Is(err, ErrUnmeasured):

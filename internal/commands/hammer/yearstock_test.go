@@ -19,7 +19,7 @@ import (
 	"github.com/redis/go-redis/v9/logging"
 
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/testkit/redistest"
 	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
@@ -124,7 +124,7 @@ func (w *stopwatch) lap(next time.Time) time.Duration {
 	return w.sum
 }
 
-func onStockServers(t *testing.T, lock string, a year.Assumption) time.Duration {
+func onStockServers(t *testing.T, lock string, a annual.Assumption) time.Duration {
 	all := stockMachines(t, lock)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -149,11 +149,11 @@ func onStockServers(t *testing.T, lock string, a year.Assumption) time.Duration 
 	}
 	time.Sleep(10 * time.Second)
 	switch a.Kind() {
-	case year.Death:
+	case annual.Death:
 		all[0].during(t, (*redistest.Stock).Killed, a.Length)
-	case year.Hang:
+	case annual.Hang:
 		all[0].during(t, (*redistest.Stock).Stopped, a.Length)
-	case year.Upgrade:
+	case annual.Upgrade:
 		for i := len(all) - 1; i >= 0; i-- {
 			if i == 0 && lock == "sentinel" {
 				if err := all[0][1].Do(ctx, "SENTINEL", "FAILOVER", "g").Err(); err != nil {
@@ -189,7 +189,7 @@ func TestTheYearOnStockServers(t *testing.T) {
 			if y.AssumptionOf(cost.Fault).Rate == 0 {
 				continue
 			}
-			if names[i] == "sentinel" || cost.Fault == year.Upgrade.Name { // only the master's machine costs anything, and an upgrade has all
+			if names[i] == "sentinel" || cost.Fault == annual.Upgrade.Name { // only the master's machine costs anything, and an upgrade has all
 				want *= float64(cost.Times)
 			}
 			wg.Go(func() {

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"lockchaos/faults"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 )
 
 func setupOf(t *testing.T, lock string) Setup {
 	t.Helper()
-	all, err := column.Parse([]string{lock}, experiment.Servers{TTL: experiment.Given(2 * time.Second)})
+	all, err := deployment.Parse([]string{lock}, experiment.Servers{TTL: experiment.Given(2 * time.Second)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,7 +5,7 @@ import (
 
 	"lockchaos/faults"
 	"lockchaos/internal/cluster"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/scenario"
 )
 
@@ -41,7 +41,7 @@ type Setup struct {
 }
 
 // SetupOf describes the servers of a column.
-func SetupOf(c *column.Column) Setup {
+func SetupOf(c *deployment.Deployment) Setup {
 	s, sys := c.Scenario(), c.System
 	isRedis := sys.Service == cluster.KindRedis
 	on := Setup{
@@ -74,7 +74,7 @@ func SetupOf(c *column.Column) Setup {
 }
 
 // Recommended returns the text of a column with the settings that we recommend against a dead server, or "".
-func Recommended(c *column.Column) string {
+func Recommended(c *deployment.Deployment) string {
 	cures := c.Cures(c.Trouble())
 	if cures == nil {
 		return ""
@@ -86,7 +86,7 @@ func Recommended(c *column.Column) string {
 const Election = 2 * time.Second
 
 // Failover returns how long the servers of a column need to replace one of them.
-func Failover(c *column.Column) time.Duration {
+func Failover(c *deployment.Deployment) time.Duration {
 	if c.System.Elects { // an election begins after up to two timeouts
 		return 2*c.Setup.DownAfter + Election/2
 	}

@@ -34,7 +34,7 @@ const (
 	KindHammer  Kind = "hammer"
 )
 
-// Result is the shape that all kinds of results have. Package kinds reads it from a folder.
+// Result is the shape that all kinds of results have. Package resultstore reads it from a folder.
 type Result struct {
 	Format  string `json:"format,omitempty"`
 	Version int    `json:"version,omitempty"`

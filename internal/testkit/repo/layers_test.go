@@ -34,7 +34,7 @@ var layers = [][]string{
 var seenByChecker = []string{"checker", "workloads/workload", "internal/history", "internal/text"}
 
 // countsAndWords has the packages that count or word the results of hammer. They see a run only through its verdict.
-var countsAndWords = []string{"internal/commands/hammer/tally", "internal/commands/hammer/answer", "internal/commands/hammer/year"}
+var countsAndWords = []string{"internal/commands/hammer/tally", "internal/commands/hammer/answer", "internal/commands/hammer/annual"}
 
 const versus = "internal/commands/versus"
 

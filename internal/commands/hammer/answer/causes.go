@@ -11,7 +11,7 @@ import (
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/plural"
 )
@@ -69,7 +69,7 @@ func (t table) showsOutage(l *tally.Lock, k *catalogue.Fault) bool {
 // evidence is left to the page.
 func (t table) whyDown(isBrief bool) (all []document.Block) {
 	for _, l := range t.locks {
-		var shown []*column.Advice
+		var shown []*deployment.Advice
 		for _, c := range t.downCauses(l) {
 			words := fmt.Sprintf("%s was down after %s", l.Name, nouns(c.trials))
 			switch brief := tally.Brief(c.Diagnosis); {
@@ -92,7 +92,7 @@ func isBuiltIn(l *tally.Lock) bool { return !strings.Contains(l.Name, l.Client) 
 // whyStuck has a paragraph for each cause that kept workers of a lock from ever getting it again.
 func (t table) whyStuck() (all []document.Block) {
 	for _, l := range t.locks {
-		var shown []*column.Advice
+		var shown []*deployment.Advice
 		for _, d := range l.StuckCauses() {
 			words := "Why " + l.Name + " is stuck: " + tally.Explained(d)
 			if d.Cause == diagnosis.Unknown {
@@ -115,12 +115,12 @@ func causeSentences(causes []diagnosis.Diagnosis) (words string) {
 }
 
 // setting has the snippet against a cause, unless the answer shows it elsewhere.
-func (t table) setting(l *tally.Lock, d diagnosis.Diagnosis, shown *[]*column.Advice) []document.Block {
+func (t table) setting(l *tally.Lock, d diagnosis.Diagnosis, shown *[]*deployment.Advice) []document.Block {
 	a := l.SettingAgainst(d)
 	if a == nil {
 		return nil
 	}
-	isSame := func(other *column.Advice) bool {
+	isSame := func(other *deployment.Advice) bool {
 		return other != nil && other.Client == a.Client && (other.Against == a.Against || a.Code != "" && other.Code == a.Code)
 	}
 	ofYear, isMeasured := t.neededAdvice(l) // a measured setting that does not help is left out

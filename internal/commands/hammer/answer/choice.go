@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"lockchaos/checker/trial"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/commands/hammer/year"
 	remedies "lockchaos/internal/engine/remedy"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
@@ -20,7 +20,7 @@ import (
 
 // percentOf words a budget as the share of the time in which the work must go on.
 func percentOf(budget time.Duration) string {
-	percent := 100 * budget.Seconds() / year.Length.Seconds()
+	percent := 100 * budget.Seconds() / annual.Length.Seconds()
 	scale := 1e5
 	for percent > 0 && percent*scale < 1 { // a tiny budget must not read 100 %
 		scale *= 10
@@ -29,12 +29,12 @@ func percentOf(budget time.Duration) string {
 }
 
 func isRoundShare(budget time.Duration) bool {
-	share := budget.Seconds() / year.Length.Seconds()
+	share := budget.Seconds() / annual.Length.Seconds()
 	return math.Abs(numberIn(withDigits(share, 2))-share) <= share*1e-4
 }
 
 // goalOf words the budget as the user will know it: as a share if that is round, and otherwise in minutes.
-func goalOf(y *year.Year) string {
+func goalOf(y *annual.Year) string {
 	if isRoundShare(y.Budget) {
 		return percentOf(y.Budget)
 	}
@@ -55,14 +55,14 @@ func (t table) onExpiries() string {
 	} else {
 		words = fmt.Sprintf("The choice of servers hardly matters for safety. %s, while server faults cause %s.", words, atMost(*most))
 	}
-	if y.AlwaysOverruns(year.Column{Renews: e.Watchdog}) {
+	if y.AlwaysOverruns(annual.Column{Renews: e.Watchdog}) {
 		words = joined("Every job overruns its lease.", words)
 	}
 	return joined(words, againstExpiries(*e), onHeavierTail(*e))
 }
 
 // onHeavierTail says how much the count and the lease rest on our guess beyond the last percentile.
-func onHeavierTail(e year.Expiry) string {
+func onHeavierTail(e annual.Expiry) string {
 	heavy := e.HeavierTail
 	if heavy == nil {
 		return ""
@@ -75,7 +75,7 @@ func onHeavierTail(e year.Expiry) string {
 }
 
 // onHiddenExpiries keeps a small count from looking safe, if no advice names the heavier tail.
-func onHiddenExpiries(y *year.Year) string {
+func onHiddenExpiries(y *annual.Year) string {
 	if y.Dominant() != nil {
 		return ""
 	}
@@ -88,8 +88,8 @@ func onHiddenExpiries(y *year.Year) string {
 }
 
 // causesOf names those that have at least a fifth of the expired leases.
-func causesOf(e year.Expiry) string {
-	matters := func(part *year.Estimate) bool { return part != nil && part.Mean >= e.Total().Mean/5 }
+func causesOf(e annual.Expiry) string {
+	matters := func(part *annual.Estimate) bool { return part != nil && part.Mean >= e.Total().Mean/5 }
 	switch {
 	case !matters(e.Pauses):
 		return "Job overruns"
@@ -99,10 +99,10 @@ func causesOf(e year.Expiry) string {
 	return "Job overruns and worker pauses"
 }
 
-func againstExpiries(e year.Expiry) string {
+func againstExpiries(e annual.Expiry) string {
 	lease := ""
 	if e.BetterLease > 0 {
-		lease = fmt.Sprintf("A lease of %s brings these violations below %g a year, but a worker that dies then blocks its key for that long.", duration.Exact(e.BetterLease), year.FewExpiries)
+		lease = fmt.Sprintf("A lease of %s brings these violations below %g a year, but a worker that dies then blocks its key for that long.", duration.Exact(e.BetterLease), annual.FewExpiries)
 	}
 	switch left := e.WithWatchdog; {
 	case e.Watchdog:
@@ -117,7 +117,7 @@ func againstExpiries(e year.Expiry) string {
 }
 
 // mostByServers returns the violations of the lock whose servers cause the most, or nil if one was not measured.
-func mostByServers(y *year.Year) (most *year.Estimate) {
+func mostByServers(y *annual.Year) (most *annual.Estimate) {
 	for _, col := range y.Columns {
 		switch e := y.ByServers(col); {
 		case e == nil && !isCured(col):
@@ -130,7 +130,7 @@ func mostByServers(y *year.Year) (most *year.Estimate) {
 }
 
 // atMost repeats the bound of the table, if that has one.
-func atMost(e year.Estimate) string {
+func atMost(e annual.Estimate) string {
 	if isVague(e) {
 		return "at most " + boundOf(e)
 	}
@@ -172,10 +172,10 @@ func (t table) choice() (words, more string) {
 	}
 	const label = "Availability:"
 	goal, among := goalOf(y), ""
-	if names := namesOf(y.Columns, func(col year.Column) bool { return !isCured(col) && withCure(y, col).IsSuspect }); names != nil {
+	if names := namesOf(y.Columns, func(col annual.Column) bool { return !isCured(col) && withCure(y, col).IsSuspect }); names != nil {
 		among = "The comparison leaves out " + plural.List(names, "and") + ", because of the problems above."
 	}
-	if missing := namesOf(y.Missing(), func(year.Column) bool { return true }); missing != nil {
+	if missing := namesOf(y.Missing(), func(annual.Column) bool { return true }); missing != nil {
 		return joined(label, "We recommend no set-up, because the estimate for "+plural.List(missing, "and")+" is missing.", t.othersThatFit("", " "+goal)), ""
 	}
 	if y.Take == "" && y.NeverRecovers(nearestToBudget(y)) {
@@ -191,27 +191,27 @@ func (t table) choice() (words, more string) {
 	}
 	taken, rank := y.Find(y.Take), "is the smallest set-up that meets"
 	switch {
-	case len(namesOf(y.Columns, func(col year.Column) bool { return !isCured(col) })) == 1:
+	case len(namesOf(y.Columns, func(col annual.Column) bool { return !isCured(col) })) == 1:
 		rank = "meets"
 	case y.IsUnguarded:
 		rank = "is the safest set-up that meets"
 	}
 	words = joined(label, fmt.Sprintf("%s %s %s.", withZones(y, taken), rank, goal), t.price(taken), onTwoSettings(taken), onOneZone(y, taken), onTwoHolders(y), among)
 	others, rest := t.othersThatFit(y.Take, " "+goal+", too"), joined(onOtherAssumption(y), t.onSentinels(taken))
-	if slices.ContainsFunc(y.Columns, func(col year.Column) bool { return col.IsReal }) {
+	if slices.ContainsFunc(y.Columns, func(col annual.Column) bool { return col.IsReal }) {
 		return joined(words, others, onOtherBudget(y)), rest
 	}
 	return joined(words, onOtherBudget(y)), joined(others, rest)
 }
 
-func noneMeets(y *year.Year) string {
+func noneMeets(y *annual.Year) string {
 	if mayFit(y, nearestToBudget(y)) {
 		return "No set-up is sure to meet"
 	}
 	return "No set-up meets"
 }
 
-func namesOf(all []year.Column, fits func(year.Column) bool) (names []string) {
+func namesOf(all []annual.Column, fits func(annual.Column) bool) (names []string) {
 	for _, col := range all {
 		if fits(col) {
 			names = append(names, col.Name)
@@ -221,7 +221,7 @@ func namesOf(all []year.Column, fits func(year.Column) bool) (names []string) {
 }
 
 // withZones names a lock with the zones that its estimate assumes.
-func withZones(y *year.Year, col year.Column) string {
+func withZones(y *annual.Year, col annual.Column) string {
 	switch {
 	case y.InOneZone(col) == 0:
 		return col.Name
@@ -231,14 +231,14 @@ func withZones(y *year.Year, col year.Column) string {
 	return col.Name + " across three zones"
 }
 
-func onTwoSettings(col year.Column) string {
+func onTwoSettings(col annual.Column) string {
 	if col.SecondCure == nil {
 		return ""
 	}
 	return "The same client needs both settings: one for an unplanned failover, and one for a planned one."
 }
 
-func onOneZone(y *year.Year, col year.Column) string {
+func onOneZone(y *annual.Year, col annual.Column) string {
 	switch minutes := y.InOneZone(col); {
 	case minutes == 0:
 		return ""
@@ -249,7 +249,7 @@ func onOneZone(y *year.Year, col year.Column) string {
 }
 
 // price has the violations of a lock, and the faults after which the table found it stuck.
-func (t table) price(col year.Column) string {
+func (t table) price(col annual.Column) string {
 	y := t.r.Year
 	words := "Its violations of mutual exclusion were not measured."
 	if count := violationsOf(y, col); count != notMeasured {
@@ -268,16 +268,16 @@ func (t table) price(col year.Column) string {
 }
 
 // hasMostViolations reports whether each other lock has clearly fewer.
-func hasMostViolations(y *year.Year, col year.Column) bool {
-	others := slices.DeleteFunc(slices.Clone(y.Columns), func(c year.Column) bool { return isCured(c) || c.Name == col.Name || withCure(y, c).Name == col.Name })
-	mayHaveMore := func(c year.Column) bool { return c.TwoHolders == nil || c.TwoHolders.High >= col.TwoHolders.Low }
+func hasMostViolations(y *annual.Year, col annual.Column) bool {
+	others := slices.DeleteFunc(slices.Clone(y.Columns), func(c annual.Column) bool { return isCured(c) || c.Name == col.Name || withCure(y, c).Name == col.Name })
+	mayHaveMore := func(c annual.Column) bool { return c.TwoHolders == nil || c.TwoHolders.High >= col.TwoHolders.Low }
 	return col.TwoHolders != nil && col.TwoHolders.Low >= tiny && len(others) > 0 && !slices.ContainsFunc(others, mayHaveMore)
 }
 
 // lockOf returns the lock of the table that a column belongs to, or nil.
-func (t table) lockOf(col year.Column) *tally.Lock {
+func (t table) lockOf(col annual.Column) *tally.Lock {
 	for _, l := range t.locks {
-		if l.Name == col.Name || withCure(t.r.Year, year.Column{Name: l.Name}).Name == col.Name {
+		if l.Name == col.Name || withCure(t.r.Year, annual.Column{Name: l.Name}).Name == col.Name {
 			return l
 		}
 	}
@@ -307,24 +307,24 @@ func (t table) othersThatFit(taken, goal string) string {
 }
 
 // nearestToBudget returns the candidate with the fewest minutes. The year must have one.
-func nearestToBudget(y *year.Year) year.Column {
-	return slices.MinFunc(y.Candidates(), func(a, b year.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
+func nearestToBudget(y *annual.Year) annual.Column {
+	return slices.MinFunc(y.Candidates(), func(a, b annual.Column) int { return cmp.Compare(a.Without.Mean, b.Without.Mean) })
 }
 
 // onTwoHolders gives the reason for the choice, if nothing guards the data.
-func onTwoHolders(y *year.Year) string {
-	fitting := slices.DeleteFunc(y.Candidates(), func(c year.Column) bool { return !y.Fits(c) })
+func onTwoHolders(y *annual.Year) string {
+	fitting := slices.DeleteFunc(y.Candidates(), func(c annual.Column) bool { return !y.Fits(c) })
 	switch {
 	case !y.IsUnguarded || len(fitting) == 1:
 		return ""
-	case slices.ContainsFunc(fitting, func(c year.Column) bool { return c.TwoHolders == nil }):
+	case slices.ContainsFunc(fitting, func(c annual.Column) bool { return c.TwoHolders == nil }):
 		return "No other set-up within the budget violated mutual exclusion under fewer faults."
 	}
 	return "No other set-up within the budget has clearly fewer violations."
 }
 
 // onSentinels links to the steps without which a replaced machine blocks a later failover.
-func (t table) onSentinels(taken year.Column) string {
+func (t table) onSentinels(taken annual.Column) string {
 	if l := t.lockOf(taken); l != nil && l.DownAfter > 0 {
 		return remedies.ReplaceSentinel
 	}
@@ -366,7 +366,7 @@ func (t table) conditionOfChoice() string {
 	return ""
 }
 
-func then(y *year.Year, take string) string {
+func then(y *annual.Year, take string) string {
 	if take == "" {
 		return "no set-up fits the budget"
 	}
@@ -374,7 +374,7 @@ func then(y *year.Year, take string) string {
 }
 
 // onOtherBudget names the nearest budget that changes the choice.
-func onOtherBudget(y *year.Year) string {
+func onOtherBudget(y *annual.Year) string {
 	switch b := y.NearestBudget; {
 	case b == nil:
 		return ""
@@ -390,7 +390,7 @@ func onOtherBudget(y *year.Year) string {
 }
 
 // onOtherAssumption names the assumption that decides: the one whose smallest change leads to another choice.
-func onOtherAssumption(y *year.Year) string {
+func onOtherAssumption(y *annual.Year) string {
 	if y.Nearest == nil {
 		return "No single assumption changes the choice."
 	}
@@ -409,7 +409,7 @@ func span(d time.Duration) string {
 }
 
 // condition says "about", because the cost of a length lies between simulated ones.
-func condition(c *year.Change) string {
+func condition(c *annual.Change) string {
 	beyond := " or less"
 	if c.IsMore {
 		beyond = " or more"

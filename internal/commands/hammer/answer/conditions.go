@@ -12,7 +12,7 @@ import (
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/duration"
@@ -74,12 +74,12 @@ func downAfter(l *tally.Lock) string {
 	switch l.DownAfter {
 	case 0:
 		return ""
-	case column.StockDownAfter:
+	case deployment.StockDownAfter:
 		words += ", which is the default of Redis. No failover can finish sooner."
 	default:
-		words += " (default: " + duration.Exact(column.StockDownAfter) + ")."
+		words += " (default: " + duration.Exact(deployment.StockDownAfter) + ")."
 	}
-	if l.DownAfter != column.StockDownAfter && !l.HasOwnSettings {
+	if l.DownAfter != deployment.StockDownAfter && !l.HasOwnSettings {
 		words += " Pass yours as --down-after."
 	}
 	return words

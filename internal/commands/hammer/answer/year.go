@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
@@ -51,7 +51,7 @@ func withDigits(x float64, digits int) string {
 }
 
 // boundOf rounds the upper end of an estimate up to 1, 2 or 5 of a unit.
-func boundOf(e year.Estimate) string {
+func boundOf(e annual.Estimate) string {
 	x := max(tiny, e.High)
 	unit := math.Pow(10, math.Floor(math.Log10(x)))
 	for _, step := range []float64{1, 2, 5} {
@@ -63,13 +63,13 @@ func boundOf(e year.Estimate) string {
 }
 
 // isVague reports whether a sum of a year would change with the seed, because it is tiny or rests on few tries.
-func isVague(e year.Estimate) bool {
+func isVague(e annual.Estimate) bool {
 	const wide = 2.5
 	return e.Mean < tiny || e.High > wide*e.Mean
 }
 
 // amount writes a sum of a year, or a bound for a vague one.
-func amount(e year.Estimate) string {
+func amount(e annual.Estimate) string {
 	if isVague(e) {
 		return "below " + boundOf(e)
 	}
@@ -82,13 +82,13 @@ func numberIn(text string) float64 {
 }
 
 // budgetOf writes the minutes of the budget. Those of a share lose their fraction, unless that decides for a lock.
-func budgetOf(y *year.Year) string {
+func budgetOf(y *annual.Year) string {
 	minutes := y.Budget.Minutes()
 	digits := max(2, len(strconv.Itoa(int(minutes))))
 	if y.Budget%time.Second == 0 && minutes < 100 {
 		digits += 2
 	}
-	misleads := func(col year.Column) bool {
+	misleads := func(col annual.Column) bool {
 		return (col.MostMinutes() <= numberIn(withDigits(minutes, digits))) != y.Fits(col)
 	}
 	for digits < mostDigits && slices.ContainsFunc(y.Columns, misleads) {
@@ -99,7 +99,7 @@ func budgetOf(y *year.Year) string {
 
 // minutesOf gives both ends of a range, of an error above a third, and of one that reaches beyond the budget. The upper
 // end has enough digits to stand on its true side of the budget.
-func minutesOf(y *year.Year, col year.Column) string {
+func minutesOf(y *annual.Year, col annual.Column) string {
 	if y.NeverRecovers(col) {
 		return neverRecovers
 	}
@@ -120,18 +120,18 @@ func minutesOf(y *year.Year, col year.Column) string {
 }
 
 // mayFit reports whether only the error of an estimate reaches beyond the budget.
-func mayFit(y *year.Year, col year.Column) bool {
+func mayFit(y *annual.Year, col annual.Column) bool {
 	return !y.Fits(col) && col.Without.Mean <= y.Budget.Minutes()
 }
 
-func budgetMissed(y *year.Year, col year.Column) string {
+func budgetMissed(y *annual.Year, col annual.Column) string {
 	if mayFit(y, col) {
 		return "may miss"
 	}
 	return "over budget"
 }
 
-func withInterval(e *year.Estimate) string {
+func withInterval(e *annual.Estimate) string {
 	switch {
 	case e == nil:
 		return notMeasured
@@ -142,7 +142,7 @@ func withInterval(e *year.Estimate) string {
 }
 
 // yearGrid has a row for each label.
-func yearGrid(columns []year.Column, corner string, labels []string, cellOf func(row int, col year.Column) document.Cell) document.Table {
+func yearGrid(columns []annual.Column, corner string, labels []string, cellOf func(row int, col annual.Column) document.Cell) document.Table {
 	g := document.Table{Corner: corner, Groups: make([][]document.Row, 1)}
 	for _, col := range columns {
 		g.Columns = append(g.Columns, document.Column{Name: col.Name})
@@ -164,15 +164,15 @@ func yearGrid(columns []year.Column, corner string, labels []string, cellOf func
 	return g
 }
 
-func hasCosts(y *year.Year) bool {
-	return y != nil && slices.ContainsFunc(y.Columns, func(c year.Column) bool { return c.Unmeasured == "" })
+func hasCosts(y *annual.Year) bool {
+	return y != nil && slices.ContainsFunc(y.Columns, func(c annual.Column) bool { return c.Unmeasured == "" })
 }
 
-func isCured(col year.Column) bool { return col.Cure != nil }
+func isCured(col annual.Column) bool { return col.Cure != nil }
 
 // withCure returns the column of a lock with other settings, or else its own.
-func withCure(y *year.Year, col year.Column) year.Column {
-	next := 1 + slices.IndexFunc(y.Columns, func(c year.Column) bool { return c.Name == col.Name })
+func withCure(y *annual.Year, col annual.Column) annual.Column {
+	next := 1 + slices.IndexFunc(y.Columns, func(c annual.Column) bool { return c.Name == col.Name })
 	if next < len(y.Columns) && isCured(y.Columns[next]) {
 		return y.Columns[next]
 	}
@@ -180,11 +180,11 @@ func withCure(y *year.Year, col year.Column) year.Column {
 }
 
 // fits reports whether a lock gets the mark for the budget.
-func (t table) fits(col year.Column) bool {
+func (t table) fits(col annual.Column) bool {
 	return col.Unmeasured == "" && !col.IsSuspect && !t.r.IsInconclusive() && t.r.Year.Fits(col)
 }
 
-func (t table) downtimeCell(col year.Column) document.Cell {
+func (t table) downtimeCell(col annual.Column) document.Cell {
 	c := document.Cell{Text: minutesOf(t.r.Year, col)}
 	switch {
 	case t.fits(col):
@@ -196,7 +196,7 @@ func (t table) downtimeCell(col year.Column) document.Cell {
 }
 
 // violationsOf is a lower end if only those of the servers are unknown.
-func violationsOf(y *year.Year, col year.Column) string {
+func violationsOf(y *annual.Year, col annual.Column) string {
 	switch expired := y.ExpiryOf(col).Total(); {
 	case col.TwoHolders != nil:
 		return amount(*col.TwoHolders)
@@ -207,7 +207,7 @@ func violationsOf(y *year.Year, col year.Column) string {
 }
 
 // countCell has the words for a count that may be missing.
-func countCell(e *year.Estimate, ifMissing string) document.Cell {
+func countCell(e *annual.Estimate, ifMissing string) document.Cell {
 	switch {
 	case e != nil:
 		return document.Cell{Text: amount(*e)}
@@ -224,31 +224,31 @@ func (t table) yearTable(from document.Depth) []document.Block {
 		return nil
 	}
 	var labels []string
-	var cells []func(year.Column) document.Cell
-	add := func(isShown bool, label string, cell func(year.Column) document.Cell) {
+	var cells []func(annual.Column) document.Cell
+	add := func(isShown bool, label string, cell func(annual.Column) document.Cell) {
 		if isShown {
 			labels, cells = append(labels, label), append(cells, cell)
 		}
 	}
-	violations := func(col year.Column) document.Cell {
+	violations := func(col annual.Column) document.Cell {
 		if text := violationsOf(y, col); text != notMeasured {
 			return document.Cell{Text: text}
 		}
 		return countCell(nil, notMeasured)
 	}
-	hasCauses := slices.ContainsFunc(y.Columns, func(col year.Column) bool { return y.ExpiryOf(col).Total() != nil })
-	hasCuredCount := slices.ContainsFunc(y.Columns, func(col year.Column) bool { return isCured(col) && col.TwoHolders != nil })
-	add(true, "machines", func(col year.Column) document.Cell { return document.Cell{Text: strconv.Itoa(col.Machines)} })
+	hasCauses := slices.ContainsFunc(y.Columns, func(col annual.Column) bool { return y.ExpiryOf(col).Total() != nil })
+	hasCuredCount := slices.ContainsFunc(y.Columns, func(col annual.Column) bool { return isCured(col) && col.TwoHolders != nil })
+	add(true, "machines", func(col annual.Column) document.Cell { return document.Cell{Text: strconv.Itoa(col.Machines)} })
 	add(true, "downtime in minutes", t.downtimeCell)
-	add(slices.ContainsFunc(y.Columns, isCured), " with client settings", func(col year.Column) document.Cell { return t.downtimeCell(withCure(y, col)) })
-	add(hasRareJobs(y), "delayed jobs", func(col year.Column) document.Cell { return document.Cell{Text: delayedJobs(y, col)} })
+	add(slices.ContainsFunc(y.Columns, isCured), " with client settings", func(col annual.Column) document.Cell { return t.downtimeCell(withCure(y, col)) })
+	add(hasRareJobs(y), "delayed jobs", func(col annual.Column) document.Cell { return document.Cell{Text: delayedJobs(y, col)} })
 	add(true, "mutual-exclusion violations", violations)
-	add(hasCauses, " by job overruns", func(col year.Column) document.Cell { return countCell(y.ExpiryOf(col).Overruns, notCounted) })
-	add(hasCauses, " by worker pauses", func(col year.Column) document.Cell { return countCell(y.ExpiryOf(col).Pauses, notCounted) })
-	add(hasCauses, " by server faults", func(col year.Column) document.Cell { return countCell(y.ByServers(col), notMeasured) })
-	add(hasCuredCount && !hasCauses && from == document.Page, " with client settings", func(col year.Column) document.Cell { return violations(withCure(y, col)) })
+	add(hasCauses, " by job overruns", func(col annual.Column) document.Cell { return countCell(y.ExpiryOf(col).Overruns, notCounted) })
+	add(hasCauses, " by worker pauses", func(col annual.Column) document.Cell { return countCell(y.ExpiryOf(col).Pauses, notCounted) })
+	add(hasCauses, " by server faults", func(col annual.Column) document.Cell { return countCell(y.ByServers(col), notMeasured) })
+	add(hasCuredCount && !hasCauses && from == document.Page, " with client settings", func(col annual.Column) document.Cell { return violations(withCure(y, col)) })
 	plain := slices.DeleteFunc(slices.Clone(y.Columns), isCured)
-	return one(yearGrid(plain, yearTitle, labels, func(row int, col year.Column) document.Cell { return cells[row](col) }))
+	return one(yearGrid(plain, yearTitle, labels, func(row int, col annual.Column) document.Cell { return cells[row](col) }))
 }
 
 // yearTerms says what the table rests on, and what it leaves out.
@@ -267,7 +267,7 @@ func (t table) yearTerms() (all []document.Block) {
 			t.onLostChances(),
 		)
 	}
-	for _, col := range cmp.Or(y, &year.Year{}).Columns {
+	for _, col := range cmp.Or(y, &annual.Year{}).Columns {
 		if col.Unmeasured != "" {
 			all = append(all, document.Paragraph{Text: col.Name + " has no estimate: " + col.Unmeasured + ".", Style: document.Aside})
 		}
@@ -285,33 +285,33 @@ func beyondScreen(blocks []document.Block) []document.Block {
 }
 
 // hasRareJobs reports whether most minutes of downtime meet no job.
-func hasRareJobs(y *year.Year) bool { return y.Jobs > 0 && y.Jobs*time.Minute.Seconds() < 1 }
+func hasRareJobs(y *annual.Year) bool { return y.Jobs > 0 && y.Jobs*time.Minute.Seconds() < 1 }
 
 // delayedJobs counts those that arrive during the downtime.
-func delayedJobs(y *year.Year, col year.Column) string {
+func delayedJobs(y *annual.Year, col annual.Column) string {
 	if y.NeverRecovers(col) {
 		return "all until a restart"
 	}
 	perMinute := y.Jobs * time.Minute.Seconds()
-	return amount(year.Estimate{Mean: perMinute * col.Without.Mean, High: perMinute * col.Without.High})
+	return amount(annual.Estimate{Mean: perMinute * col.Without.Mean, High: perMinute * col.Without.High})
 }
 
 // onJobs says what the estimate assumes of rare jobs, and of times that vary.
-func onJobs(y *year.Year) (words string) {
+func onJobs(y *annual.Year) (words string) {
 	if hasRareJobs(y) || y.Expiries != nil {
 		words = "Jobs arrive at random and wait for the lock."
 	}
 	if d := y.Work; d != nil {
 		words = joined(words, fmt.Sprintf("For server faults, the estimate assumes that each job takes %s, your mean job length.", span(d.Mean)), joined(d.Warnings...))
 	}
-	if d := y.AssumptionOf(year.Pause.Name).Lengths; d != nil {
+	if d := y.AssumptionOf(annual.Pause.Name).Lengths; d != nil {
 		words = joined(words, joined(d.Warnings...))
 	}
 	return words
 }
 
-func onManaged(y *year.Year) string {
-	if !slices.ContainsFunc(y.Columns, func(col year.Column) bool { return col.IsManaged }) {
+func onManaged(y *annual.Year) string {
+	if !slices.ContainsFunc(y.Columns, func(col annual.Column) bool { return col.IsManaged }) {
 		return ""
 	}
 	m := y.Managed
@@ -322,8 +322,8 @@ func onManaged(y *year.Year) string {
 }
 
 // onStandIns labels each figure of real servers that was not measured with the user's client, lease and jobs.
-func onStandIns(y *year.Year) (words string) {
-	if i := slices.IndexFunc(y.Columns, func(col year.Column) bool { return col.Shortened != nil }); i >= 0 {
+func onStandIns(y *annual.Year) (words string) {
+	if i := slices.IndexFunc(y.Columns, func(col annual.Column) bool { return col.Shortened != nil }); i >= 0 {
 		s := y.Columns[i].Shortened
 		words = fmt.Sprintf("To save time, the client's recovery was measured with a lease of %s and jobs of %s. The effect of your own lease and job length is calculated.", duration.Exact(s.TTL), span(s.Work))
 	}
@@ -331,12 +331,12 @@ func onStandIns(y *year.Year) (words string) {
 }
 
 // onBorrowedViolations says where a lock on real servers gets those by server faults.
-func onBorrowedViolations(y *year.Year) (words string) {
+func onBorrowedViolations(y *annual.Year) (words string) {
 	for _, from := range []struct {
-		source year.Source
+		source annual.Source
 		words  string
-	}{{year.BySimulation, "the simulation of a built-in lock on the same servers"}, {year.ByModel, "the failover model of chaos odds"}} {
-		if names := namesOf(y.Columns, func(col year.Column) bool { return col.ViolationsFrom == from.source && !isCured(col) }); names != nil {
+	}{{annual.BySimulation, "the simulation of a built-in lock on the same servers"}, {annual.ByModel, "the failover model of chaos odds"}} {
+		if names := namesOf(y.Columns, func(col annual.Column) bool { return col.ViolationsFrom == from.source && !isCured(col) }); names != nil {
 			words = joined(words, "For "+plural.List(names, "and")+", the violations by server faults come from "+from.words+".")
 		}
 	}
@@ -344,9 +344,9 @@ func onBorrowedViolations(y *year.Year) (words string) {
 }
 
 // basisOf tells the measured from the assumed, and names the causes that have no input.
-func basisOf(y *year.Year) string {
+func basisOf(y *annual.Year) string {
 	const basis = "Each fault's effect is measured, and its frequency assumed (--assume)."
-	measured := max(0, slices.IndexFunc(y.Columns, func(col year.Column) bool { return col.Unmeasured == "" }))
+	measured := max(0, slices.IndexFunc(y.Columns, func(col annual.Column) bool { return col.Unmeasured == "" }))
 	switch e := y.ExpiryOf(y.Columns[measured]); {
 	case e.Overruns == nil && e.Pauses == nil:
 		return basis + " Worker pauses and job overruns are not counted."
@@ -360,7 +360,7 @@ func basisOf(y *year.Year) string {
 
 // onLostChances names the command that measures two holders again, after a "what if" with another length of a fault.
 func (t table) onLostChances() []document.Block {
-	isLost := func(col year.Column) bool {
+	isLost := func(col annual.Column) bool {
 		return col.TwoHolders == nil && col.Unmeasured == "" && (!col.IsReal || col.ViolationsFrom != "") && !isCured(col)
 	}
 	if !slices.ContainsFunc(t.r.Year.Columns, isLost) {
@@ -370,7 +370,7 @@ func (t table) onLostChances() []document.Block {
 }
 
 // onRealServers gives the assumption of a standby, and the reason for a range.
-func onRealServers(col year.Column) (words string) {
+func onRealServers(col annual.Column) (words string) {
 	if col.Promotion > 0 {
 		words = fmt.Sprintf("For %s, the estimate assumes that the standby is promoted after %s (--down-after).", col.Name, duration.Exact(col.Promotion))
 	}
@@ -381,13 +381,13 @@ func onRealServers(col year.Column) (words string) {
 }
 
 // yearTimeouts says where the costs come from, and names the timeouts, which may differ from those of the first table.
-func yearTimeouts(y *year.Year) string {
+func yearTimeouts(y *annual.Year) string {
 	terms := "lease " + duration.Exact(y.TTL)
 	if y.DownAfter > 0 {
 		terms += ", down-after " + duration.Exact(y.DownAfter)
 	}
-	isMeasured := func(col year.Column) bool { return col.Unmeasured == "" && !isCured(col) }
-	real := namesOf(y.Columns, func(col year.Column) bool { return isMeasured(col) && col.IsReal })
+	isMeasured := func(col annual.Column) bool { return col.Unmeasured == "" && !isCured(col) }
+	real := namesOf(y.Columns, func(col annual.Column) bool { return isMeasured(col) && col.IsReal })
 	switch len(real) {
 	case 0:
 		return "Simulated: " + terms + "."
@@ -398,7 +398,7 @@ func yearTimeouts(y *year.Year) string {
 }
 
 // withLength begins with the key of --assume.
-func withLength(a year.Assumption) string {
+func withLength(a annual.Assumption) string {
 	length := duration.Exact(a.Length)
 	if a.Length >= time.Hour && a.Length%time.Hour == 0 {
 		length = fmt.Sprintf("%d h", a.Length/time.Hour)

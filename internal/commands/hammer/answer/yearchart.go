@@ -6,8 +6,8 @@ import (
 	"html"
 	"slices"
 
-	"lockchaos/internal/commands/hammer/year"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/commands/hammer/annual"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/plural"
@@ -47,16 +47,16 @@ func (t table) yearChart() []document.Block {
 	if other := downAfters(t.r, y.DownAfter); other != nil && y.DownAfter > 0 {
 		caption += " The estimate uses Sentinel's default down-after time, and the table of faults a shorter one (" + plural.List(other, "or") + "). --down-after sets both."
 	}
-	if slices.ContainsFunc(y.Columns, func(col year.Column) bool { return col.Without.Low > 0 && !col.IsManaged }) {
+	if slices.ContainsFunc(y.Columns, func(col annual.Column) bool { return col.Without.Low > 0 && !col.IsManaged }) {
 		caption += " A range means that a worker had not recovered when the test ended a long fault early."
 	}
 	if withSettings != nil {
-		caption += " Downtime in minutes with the client settings of " + column.Manual + ": " + plural.List(withSettings, "and") + "."
+		caption += " Downtime in minutes with the client settings of " + deployment.Manual + ": " + plural.List(withSettings, "and") + "."
 	}
 	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
 }
 
-func (t table) yearVerdict(col year.Column) (tone document.Tone, minutes, verdict string) {
+func (t table) yearVerdict(col annual.Column) (tone document.Tone, minutes, verdict string) {
 	y := t.r.Year
 	minutes = minutesOf(y, col) + " min"
 	switch {

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"lockchaos/internal/commands/hammer/year"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/commands/hammer/annual"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
@@ -13,7 +13,7 @@ import (
 // This file words the system that the annual estimate is for.
 
 // yearLoad tells a reviewer which load and clients the estimate is for, and which assumptions the user has replaced.
-func yearLoad(y *year.Year) string {
+func yearLoad(y *annual.Year) string {
 	var clients []string
 	isSimulated := false
 	for _, col := range y.Columns {
@@ -22,7 +22,7 @@ func yearLoad(y *year.Year) string {
 		}
 		isSimulated = isSimulated || !col.IsReal
 		client := col.Client
-		if client == column.Redsync {
+		if client == deployment.Redsync {
 			client = "redsync"
 		}
 		if client != "" && !slices.Contains(clients, client) {
@@ -42,15 +42,15 @@ func yearLoad(y *year.Year) string {
 	return joined(words+".", jobAndLease(y), onWatchdogs(y), usersAssumptions(y))
 }
 
-func onWatchdogs(y *year.Year) string {
-	names := namesOf(y.Columns, func(col year.Column) bool { return col.Renews && !col.HasNoLease && !isCured(col) })
+func onWatchdogs(y *annual.Year) string {
+	names := namesOf(y.Columns, func(col annual.Column) bool { return col.Renews && !col.HasNoLease && !isCured(col) })
 	if names == nil {
 		return ""
 	}
 	return "With " + plural.List(names, "and") + ", a watchdog renews the lease."
 }
 
-func jobAndLease(y *year.Year) string {
+func jobAndLease(y *annual.Year) string {
 	work := duration.Exact((y.LeastWork + y.MostWork) / 2)
 	switch {
 	case y.Work != nil:
@@ -61,7 +61,7 @@ func jobAndLease(y *year.Year) string {
 	return fmt.Sprintf("The job length is %s, and the lease %s.", work, duration.Exact(y.TTL))
 }
 
-func usersAssumptions(y *year.Year) string {
+func usersAssumptions(y *annual.Year) string {
 	var given []string
 	for _, a := range y.Assumed {
 		if a.IsUsers {

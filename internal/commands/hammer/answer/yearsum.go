@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/plural"
 )
@@ -33,7 +33,7 @@ func (t table) assumptions() []document.Block {
 		if a.IsUsers {
 			source = "yours"
 		}
-		if a.Kind() != year.Pause || a.Rate > 0 {
+		if a.Kind() != annual.Pause || a.Rate > 0 {
 			all = append(all, fmt.Sprintf("A %s %s: --assume %s (%s).", a.Kind().Of(), a.Kind().Did, a.Flag(3), source))
 		}
 	}
@@ -46,13 +46,13 @@ func (t table) yearSum() []document.Block {
 	if !hasCosts(y) {
 		return nil
 	}
-	faults := slices.DeleteFunc(slices.Clone(y.Assumed), func(a year.Assumption) bool { return a.Rate == 0 || a.Kind() == year.Pause })
+	faults := slices.DeleteFunc(slices.Clone(y.Assumed), func(a annual.Assumption) bool { return a.Rate == 0 || a.Kind() == annual.Pause })
 	var labels []string
 	for _, a := range faults {
 		labels = append(labels, withLength(a))
 	}
-	each := func(corner string, product func(faults float64, c year.Cost, length time.Duration) string, total func(year.Column) string) document.Block {
-		return yearGrid(y.Columns, corner, append(slices.Clip(labels), "sum"), func(row int, col year.Column) document.Cell {
+	each := func(corner string, product func(faults float64, c annual.Cost, length time.Duration) string, total func(annual.Column) string) document.Block {
+		return yearGrid(y.Columns, corner, append(slices.Clip(labels), "sum"), func(row int, col annual.Column) document.Cell {
 			if row == len(faults) {
 				return document.Cell{Text: total(col)}
 			}
@@ -70,31 +70,31 @@ func (t table) yearSum() []document.Block {
 	)
 	return slices.Concat(
 		document.Paragraphs(document.Usual, how),
-		one(each("Downtime in minutes", downtimeProduct, func(col year.Column) string { return minutesOf(y, col) })),
+		one(each("Downtime in minutes", downtimeProduct, func(col annual.Column) string { return minutesOf(y, col) })),
 		document.Paragraphs(document.Usual, onOverlaps(y)),
-		one(each("Violations by server faults", violationProduct, func(col year.Column) string { return withInterval(y.ByServers(col)) })),
+		one(each("Violations by server faults", violationProduct, func(col annual.Column) string { return withInterval(y.ByServers(col)) })),
 		document.Paragraphs(document.Aside, joined(meaning, "Brackets give the 95 % confidence interval.", onRealRuns(y))),
 	)
 }
 
-func downtimeProduct(faults float64, c year.Cost, length time.Duration) string {
+func downtimeProduct(faults float64, c annual.Cost, length time.Duration) string {
 	if c.IsEndless {
 		return neverRecovers
 	}
-	if c.Fault == year.Jump.Name && c.Tries == 0 { // real servers have only its violations
+	if c.Fault == annual.Jump.Name && c.Tries == 0 { // real servers have only its violations
 		return ""
 	}
 	if c.Without == 0 {
 		return "none seen"
 	}
-	seconds, minutes := rough(c.Without), amount(year.Estimate{Mean: faults * c.Without / 60})
+	seconds, minutes := rough(c.Without), amount(annual.Estimate{Mean: faults * c.Without / 60})
 	if least := c.LeastAt(length); c.IsRange && rough(least) != seconds {
 		return fmt.Sprintf("%s to %s s = %s to %s", rough(least), seconds, rough(faults*least/60), minutes)
 	}
 	return seconds + " s = " + minutes
 }
 
-func violationProduct(faults float64, c year.Cost, _ time.Duration) string {
+func violationProduct(faults float64, c annual.Cost, _ time.Duration) string {
 	switch e := c.TwoHolders; {
 	case e == nil:
 		return ""
@@ -105,7 +105,7 @@ func violationProduct(faults float64, c year.Cost, _ time.Duration) string {
 	}
 }
 
-func onOverlaps(y *year.Year) string {
+func onOverlaps(y *annual.Year) string {
 	var all []string
 	for _, col := range y.Columns {
 		if col.Overlap >= 0.01 {
@@ -118,7 +118,7 @@ func onOverlaps(y *year.Year) string {
 	return "The sum includes the time during which independent faults take down a majority of the machines at once: " + plural.List(all, "and") + "."
 }
 
-func onRealRuns(y *year.Year) (words string) {
+func onRealRuns(y *annual.Year) (words string) {
 	repeated := 0
 	for _, col := range y.Columns {
 		if col.IsReal && col.Unmeasured == "" && !col.IsManaged {

@@ -57,7 +57,7 @@ func (d *draft) attempt() (a *Attempt, err error) {
 		a.Nodes = l.System.Nodes
 	}
 	fenced := *d
-	fenced.Name, fenced.Guards, fenced.Lock.Token = d.Name+"-token", nil, l.Column.Lock.Token
+	fenced.Name, fenced.Guards, fenced.Lock.Token = d.Name+"-token", nil, l.Deployment.Lock.Token
 	for _, g := range guardsOf(l.workload)[1:] {
 		switch {
 		case d.grantless:

@@ -11,7 +11,7 @@ import (
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 	"lockchaos/workloads"
@@ -285,5 +285,5 @@ func (d *draft) finishUnsaved() (*scenario.Scenario, error) {
 // finish returns the scenario as a file would give it.
 func (d *draft) finish() (*scenario.Scenario, error) {
 	d.expect()
-	return column.AsSaved(&d.Scenario)
+	return deployment.AsSaved(&d.Scenario)
 }

@@ -8,7 +8,7 @@ import (
 
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 )
 
 // This file searches how long a fault lasts.
@@ -36,9 +36,9 @@ func (l *lock) replicaLag() time.Duration {
 
 // timeouts returns the times after which the servers or the client of a column act otherwise, without the failover.
 func (l *lock) timeouts() []time.Duration {
-	all := []time.Duration{l.settings.TTL, cmp.Or(l.Column.Lock.ReadTimeout, locks.DefaultReadTimeout).D()}
-	if l.Column.Lock.AcquireTimeout > 0 {
-		all = append(all, l.Column.Lock.AcquireTimeout.D())
+	all := []time.Duration{l.settings.TTL, cmp.Or(l.Deployment.Lock.ReadTimeout, locks.DefaultReadTimeout).D()}
+	if l.Deployment.Lock.AcquireTimeout > 0 {
+		all = append(all, l.Deployment.Lock.AcquireTimeout.D())
 	}
 	if l.Setup.MinReplicas > 0 {
 		all = append(all, min(l.replicaLag(), l.settings.Lasts()))
@@ -93,7 +93,7 @@ func (d *draft) pickLengthOf(lengths []time.Duration) bool {
 // Each column makes this choice, so that the picks of a way mean the same after a change of its settings.
 func (d *draft) pickPhase(least time.Duration) {
 	const step = 200 * time.Millisecond
-	returnsInFailover := least < d.settings.DownAfter+column.FailoverTime
+	returnsInFailover := least < d.settings.DownAfter+deployment.FailoverTime
 	var phases []time.Duration
 	if d.needsReplicas() > 0 && returnsInFailover && d.way.moment == justBeforeAcquire {
 		phases = []time.Duration{step, 2 * step, 3 * step, 4 * step}

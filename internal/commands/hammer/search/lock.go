@@ -6,7 +6,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/workloads/workload"
 )
 
@@ -28,9 +28,9 @@ type common struct {
 
 // locks returns columns without their variants.
 func (c common) locks(s Settings, texts ...string) (all []*lock, err error) {
-	columns, err := column.Parse(texts, s.OfColumns())
+	columns, err := deployment.Parse(texts, s.OfColumns())
 	for _, parsed := range columns {
-		l := &lock{Search: &tally.Search{Column: *parsed, Typed: parsed.Text, TTL: s.TTL, Moments: s.Seeds}, common: c, on: catalogue.SetupOf(parsed), given: s, settings: s}
+		l := &lock{Search: &tally.Search{Deployment: *parsed, Typed: parsed.Text, TTL: s.TTL, Moments: s.Seeds}, common: c, on: catalogue.SetupOf(parsed), given: s, settings: s}
 		l.settings.DownAfter = max(l.Setup.DownAfter, cluster.DefaultDownAfter)
 		if a := l.Setup.Address; a != nil {
 			l.settings.DownAfter = max(l.settings.DownAfter, a.Gap)
@@ -94,16 +94,16 @@ func (l *lock) forOtherTimes() string {
 	if l.Setup.RestartDelay < l.SafeDelay() {
 		return l.Text
 	}
-	return l.TextWith("restart_delay=" + column.AutoDelay)
+	return l.TextWith("restart_delay=" + deployment.AutoDelay)
 }
 
 // afterDownAfter returns the time from the end of the down-after until the new master gives the lock. With WAIT or
 // min-replicas-to-write, that includes a full sync of a replica. A library may send WAIT by itself.
 func (l *lock) afterDownAfter() time.Duration {
-	if l.External() || l.Column.Lock.Wait > 0 || l.Setup.MinReplicas > 0 {
-		return column.FailoverTime + l.Timers().SyncDelay
+	if l.External() || l.Deployment.Lock.Wait > 0 || l.Setup.MinReplicas > 0 {
+		return deployment.FailoverTime + l.Timers().SyncDelay
 	}
-	return column.FailoverTime
+	return deployment.FailoverTime
 }
 
 // outlastingTTL returns a lease under which a holder still works after a failover, and after a delayed restart.

@@ -13,7 +13,7 @@ import (
 	"lockchaos/internal/cluster/sim/vtime"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -198,7 +198,7 @@ func TestFilesReachTheServersWithoutTheirSecrets(t *testing.T) {
 func TestLibraryMeetsALeaseThatOutlastsItsFailover(t *testing.T) {
 	table := planned(t, Defaults(), scenario.Local, "dies-unreplicated", "nodes=sentinel python3 my.py:stock")
 	c := table.Cells[0]
-	outlasts := func(a *Attempt) bool { return a.Settings.Hold() > c.lock.Setup.DownAfter+column.FailoverTime }
+	outlasts := func(a *Attempt) bool { return a.Settings.Hold() > c.lock.Setup.DownAfter+deployment.FailoverTime }
 	if !slices.ContainsFunc(c.Attempts, outlasts) || !slices.ContainsFunc(c.Proof.Attempts, outlasts) || table.tooSlow() != "" {
 		t.Errorf("%d ways, and %d with changes; %s", len(c.Attempts), len(c.Proof.Attempts), table.tooSlow())
 	}

@@ -7,7 +7,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/remedy"
 )
@@ -29,10 +29,10 @@ func (c *Cell) lacking() (all []remedy.Remedy) {
 		}
 	}
 	l := c.lock
-	s, client, replicas := l.Setup, l.Column.Lock, l.ReplicasEach()
+	s, client, replicas := l.Setup, l.Deployment.Lock, l.ReplicasEach()
 	hasSentinels, delay := l.System.Sentinels > 0, l.SafeDelay()
 	if hasSentinels { // it must also do for a longer down-after
-		delay = max(delay, column.AboveLag+column.FailoverTime)
+		delay = max(delay, deployment.AboveLag+deployment.FailoverTime)
 	}
 	add(!s.NoEviction, remedy.NoEviction())
 	if l.System.OneAddress { // a service starts its servers itself, and with one replica, a failover would stop all writes
@@ -43,7 +43,7 @@ func (c *Cell) lacking() (all []remedy.Remedy) {
 	add(hasSentinels && !s.PauseWrites, remedy.Handover())
 	add(s.Persistence != cluster.PersistAlways, remedy.SyncEachWrite())
 	add(s.RestartDelay < delay, remedy.RestartDelay(delay))
-	add(hasSentinels && s.DownAfter < column.AboveLag, remedy.DownAfter(column.AboveLag))
+	add(hasSentinels && s.DownAfter < deployment.AboveLag, remedy.DownAfter(deployment.AboveLag))
 	for n := 1; n <= replicas; n++ {
 		// If it needs all replicas, a new master refuses each write. That only hides a lost lock till the old one is back.
 		onlyHides := n == replicas && c.row.Fault != catalogue.Partition

@@ -8,7 +8,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/protocol/redisconf"
 )
@@ -38,7 +38,7 @@ func restartsEmpty(d *draft)    { d.restart(catalogue.Restart) }
 func (d *draft) restart(f *catalogue.Fault) {
 	delay := d.lock.Setup.RestartDelay
 	if delay > 0 && d.lock.on.HasSentinel {
-		d.holdsIf = fmt.Sprintf("the failover ends within %s after down-after, before the old master is back", column.FailoverTime)
+		d.holdsIf = fmt.Sprintf("the failover ends within %s after down-after, before the old master is back", deployment.FailoverTime)
 	}
 	i := d.injection(d.pickServer())
 	i.On.Down = delay

@@ -11,7 +11,7 @@ import (
 
 	"lockchaos/internal/cluster/sim/vtime"
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/testkit/testtier"
@@ -91,7 +91,7 @@ func TestEachTargetOfARowRunsOnRealServers(t *testing.T) {
 func TestLongLeaseOutlastsEachFailover(t *testing.T) {
 	for _, text := range []string{"sentinel:down_after=1m", "cluster:down_after=1m", "redisson@4.8.0:nodes=sentinel:down_after=1m"} {
 		columns := planned(t, Defaults(), scenario.Local, "paused", text).locks
-		if !slices.ContainsFunc(columns[0].variants, func(l *lock) bool { return l.settings.Hold() > time.Minute+column.FailoverTime }) {
+		if !slices.ContainsFunc(columns[0].variants, func(l *lock) bool { return l.settings.Hold() > time.Minute+deployment.FailoverTime }) {
 			t.Errorf("%s: each lease ends first", text)
 		}
 	}

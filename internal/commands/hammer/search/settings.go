@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
@@ -48,8 +48,8 @@ const (
 // Check returns the error of a flag.
 func (s Settings) Check() error {
 	switch {
-	case s.TTL < minTTL || s.TTL > column.MaxTime || s.TTL%time.Millisecond != 0:
-		return input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, column.MaxTime)
+	case s.TTL < minTTL || s.TTL > deployment.MaxTime || s.TTL%time.Millisecond != 0:
+		return input.BadValue("ttl", "%s: expected whole milliseconds from %s to %s", s.TTL, minTTL, deployment.MaxTime)
 	case s.Work <= 0:
 		return input.BadValue("work", "%s: expected a time above 0", s.Work)
 	case s.Work >= s.Hold():
@@ -61,7 +61,7 @@ func (s Settings) Check() error {
 	case s.Seeds < 0 || s.Seeds > maxSeeds:
 		return input.BadValue("seeds", "%d: expected 0 to %d", s.Seeds, maxSeeds)
 	}
-	return column.Check(experiment.Servers{Persistence: experiment.Given(s.Persistence), DownAfter: experiment.Given(s.DownAfter)})
+	return deployment.Check(experiment.Servers{Persistence: experiment.Given(s.Persistence), DownAfter: experiment.Given(s.DownAfter)})
 }
 
 // OfColumns returns the part that the columns take.

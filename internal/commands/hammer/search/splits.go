@@ -8,7 +8,7 @@ import (
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/scenario"
 )
 
@@ -53,7 +53,7 @@ func masterIsolated(d *draft) {
 	}
 	d.lasting(faults.Spec{Kind: "failover", How: "isolate", Hosts: with}, d.unhurried, w1Released)
 	if d.lead == 0 { // w1 asks after the failover
-		d.mayRefuseAfter(d.settings.DownAfter + column.FailoverTime)
+		d.mayRefuseAfter(d.settings.DownAfter + deployment.FailoverTime)
 	}
 }
 

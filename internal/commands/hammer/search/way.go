@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/commands/hammer/tally"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 )
 
 // A way is one point in the search of a cell: the proportions, the holder, the moment and the target. The code
@@ -96,7 +96,7 @@ func (w *way) withTimes(l *lock) (*lock, *tally.Condition) {
 		switch downAfter := other.Setup.DownAfter; {
 		case downAfter != l.Setup.DownAfter:
 			words += fmt.Sprintf(" and down-after %s", downAfter)
-		case downAfter > 0 && other.settings.TTL > downAfter+column.FailoverTime:
+		case downAfter > 0 && other.settings.TTL > downAfter+deployment.FailoverTime:
 			words += ", which outlasts the failover"
 		}
 		options = append(options, words)

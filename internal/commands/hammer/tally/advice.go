@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 )
 
 // This file keeps the advice in a result up to date, because a later release may withdraw what an earlier one has saved.
@@ -21,9 +21,9 @@ const (
 
 // renewAdvice replaces each saved advice by today's. Up to 0.11.0, a result did not name the trouble of an advice.
 func (r *Result) renewAdvice() {
-	renew := func(a *column.Advice, lock, against string) {
+	renew := func(a *deployment.Advice, lock, against string) {
 		if a != nil {
-			*a = column.Current(column.WithVersion(a.Client, lock), cmp.Or(a.Against, against))
+			*a = deployment.Current(deployment.WithVersion(a.Client, lock), cmp.Or(a.Against, against))
 		}
 	}
 	for _, row := range r.Rows {
@@ -59,9 +59,9 @@ func (r *Result) renewAdvice() {
 func (s *Setup) trouble() string {
 	switch {
 	case s.DownAfter > 0:
-		return column.LostMaster
+		return deployment.LostMaster
 	case s.Voters > 0:
-		return column.LostMinority
+		return deployment.LostMinority
 	}
-	return column.Silent
+	return deployment.Silent
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/checker/diagnosis"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
@@ -159,7 +159,7 @@ func generalFix(d diagnosis.Diagnosis) string {
 	case diagnosis.DemotedPrimary:
 		return onLockClient + "reconnect after READONLY."
 	case diagnosis.WaitedForAll:
-		return "With redsync, use our wrapper in " + column.Manual + ". Otherwise, give each server a separate client for locks, with a timeout much shorter than the lease." + onTimeouts(d)
+		return "With redsync, use our wrapper in " + deployment.Manual + ". Otherwise, give each server a separate client for locks, with a timeout much shorter than the lease." + onTimeouts(d)
 	case diagnosis.ExpiredSession:
 		if d.Closed {
 			return "Create a new connection whenever the old one has ended."

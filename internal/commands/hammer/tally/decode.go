@@ -16,11 +16,11 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/trial"
 	"lockchaos/faults"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/commands/hammer/plan"
-	"lockchaos/internal/commands/hammer/year"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/concurrent"
 )
@@ -179,7 +179,7 @@ func (row *Row) releasedWait() Wait {
 	switch {
 	case row.AgainstSilence == "":
 		return ""
-	case row.Client == column.Redsync, row.Client == "" && strings.HasPrefix(row.Series, "redlock"):
+	case row.Client == deployment.Redsync, row.Client == "" && strings.HasPrefix(row.Series, "redlock"):
 		return ForEachServer
 	}
 	return ForTimeout
@@ -196,7 +196,7 @@ type standstills struct {
 	Year struct {
 		Locks []struct {
 			Recipe bool
-			Slow   year.Estimate `json:"minutes_slow"`
+			Slow   annual.Estimate `json:"minutes_slow"`
 		}
 	}
 }
@@ -242,7 +242,7 @@ func (r *Result) upgradeStandstills(text []byte) error {
 	for i, was := range old.Year.Locks {
 		col := &r.Year.Columns[i]
 		if was.Recipe {
-			col.Cure = &column.Advice{Client: column.Redsync, Against: column.LostMinority}
+			col.Cure = &deployment.Advice{Client: deployment.Redsync, Against: deployment.LostMinority}
 		}
 		if was.Slow.Mean >= 1 {
 			r.Caveats = append(r.Caveats, fmt.Sprintf("With %s, the work was also slow for %.0f minutes a year.", col.Name, was.Slow.Mean))

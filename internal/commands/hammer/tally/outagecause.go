@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"lockchaos/checker/diagnosis"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 )
 
 // This file sums up the causes of outages, and finds the setting of a client against each.
@@ -30,12 +30,12 @@ func (l *Lock) SeenClient() string {
 }
 
 // SettingAgainst returns the tested setting of the lock's client against a cause, or nil.
-func (l *Lock) SettingAgainst(d diagnosis.Diagnosis) *column.Advice {
+func (l *Lock) SettingAgainst(d diagnosis.Diagnosis) *deployment.Advice {
 	for _, trouble := range l.troublesOf(d) {
 		if l.Client != "" && l.Fix != nil && l.Fix.Against == trouble { // it suits the library and its settings
 			return l.Fix
 		}
-		if cures := column.CuresOf(l.SeenClient(), trouble); l.Client == "" && cures != nil {
+		if cures := deployment.CuresOf(l.SeenClient(), trouble); l.Client == "" && cures != nil {
 			return &cures[len(cures)-1].Advice
 		}
 	}
@@ -47,21 +47,21 @@ func (l *Lock) troublesOf(d diagnosis.Diagnosis) []string {
 	isStale := d.Cause == diagnosis.StaleTopology
 	switch {
 	case d.Cause == diagnosis.DemotedPrimary && d.Layout != diagnosis.Sentinel:
-		return []string{column.Demoted}
+		return []string{deployment.Demoted}
 	case d.Cause != diagnosis.DeadConnection && d.Cause != diagnosis.WaitedForAll && !isStale:
 		return nil
 	case l.Voters > 0:
-		return []string{column.LostMinority}
+		return []string{deployment.LostMinority}
 	case d.Layout == diagnosis.Cluster:
-		return []string{column.LostShard}
+		return []string{deployment.LostShard}
 	case d.Layout != diagnosis.Sentinel:
-		return []string{column.Silent}
+		return []string{deployment.Silent}
 	case !isStale:
-		return []string{column.LostMaster}
+		return []string{deployment.LostMaster}
 	case d.Hung != "" || d.Servers != nil || l.Client != "": // a long wait may have kept the client from asking
-		return []string{column.StaleMaster, column.LostMaster}
+		return []string{deployment.StaleMaster, deployment.LostMaster}
 	}
-	return []string{column.StaleMaster}
+	return []string{deployment.StaleMaster}
 }
 
 // StuckCauses returns why workers never got the lock again. Unknown is among them only if nothing else is.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"lockchaos/checker/trial"
-	"lockchaos/internal/commands/hammer/year"
+	"lockchaos/internal/commands/hammer/annual"
 )
 
 func TestARowIsCountedAgainFromItsKeptRuns(t *testing.T) {
@@ -40,7 +40,7 @@ func TestTheEstimateLearnsWhatTheTableFound(t *testing.T) {
 			{Lock: "sound", Counts: Counts{Runs: 1, Trials: cellOf(usual(trial.Held))}},
 			{Lock: "buggy", Counts: Counts{Runs: 1, Bugs: []Bug{{Name: "orphan"}}}},
 		},
-		Year: &year.Year{TTL: time.Second, Columns: []year.Column{{Name: "unknown"}, {Name: "sound", IsSuspect: true}, {Name: "buggy"}, {Name: "its cure"}}},
+		Year: &annual.Year{TTL: time.Second, Columns: []annual.Column{{Name: "unknown"}, {Name: "sound", IsSuspect: true}, {Name: "buggy"}, {Name: "its cure"}}},
 	}
 	if err := r.Decide(); err != nil {
 		t.Fatal(err)

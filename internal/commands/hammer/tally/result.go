@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"lockchaos/checker/diagnosis"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/evidence"
-	"lockchaos/internal/commands/hammer/year"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
@@ -60,7 +60,7 @@ type Result struct {
 	Picture    string `json:"-"`
 	Rows       []*Row `json:"rows"`
 	// Year is nil unless the call had staged faults of servers, and has finished.
-	Year *year.Year `json:"year,omitempty"`
+	Year *annual.Year `json:"year,omitempty"`
 	// Shard is set if the call had only a share of its rounds.
 	Shard *results.Shard `json:"shard,omitempty"`
 	// Merged is set for a sum of shards.
@@ -165,7 +165,7 @@ type Setup struct {
 	// HasOwnSettings is set if the servers have :stock or the user's settings.
 	HasOwnSettings bool `json:"own_settings,omitempty"`
 	// Group is set if the user's servers may not fail over as ours do. It is the condition of each recovery time.
-	Group *column.Group `json:"group,omitempty"`
+	Group *deployment.Group `json:"group,omitempty"`
 	// HasOwnTimeouts is set if the user has chosen the lease or the down-after.
 	HasOwnTimeouts bool `json:"own_timeouts,omitempty"`
 	// NoEviction is set if a server with a full memory refuses writes.
@@ -182,8 +182,8 @@ type Setup struct {
 	// Explore is the command that searches a user's own lock for bugs, if explore has its servers.
 	Explore string `json:"explore,omitempty"`
 	// Wait says why the client waits for a server that gives no answer. Fix is the advice against it, if the user has chosen the client.
-	Wait Wait           `json:"waits,omitempty"`
-	Fix  *column.Advice `json:"fix,omitempty"`
+	Wait Wait               `json:"waits,omitempty"`
+	Fix  *deployment.Advice `json:"fix,omitempty"`
 	// OurClient is set if a failover behind one address meets the go-redis of a built-in lock. Lags is set if its replica lags.
 	OurClient bool `json:"our_client,omitempty"`
 	Lags      bool `json:"lags,omitempty"`

@@ -12,7 +12,7 @@ import (
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/report/page"
 )
@@ -21,7 +21,7 @@ import (
 
 // Search has the worst case of each fault for one lock.
 type Search struct {
-	column.Column
+	deployment.Deployment
 	// Typed is the lock as a value of --locks. Mended is the same with all its remedies, or "".
 	Typed  string `json:"typed,omitempty"`
 	Mended string `json:"with_remedies,omitempty"`
@@ -60,7 +60,7 @@ func (s *Search) Remedies() (all []remedy.Remedy) {
 
 // IsUsers reports whether the user gave the lock other settings than hardened.
 func (s *Search) IsUsers() bool {
-	return !slices.Contains([]string{"", column.Plain, column.Hardened}, s.Variant)
+	return !slices.Contains([]string{"", deployment.Plain, deployment.Hardened}, s.Variant)
 }
 
 // Search returns nil unless the test has searched the faults.

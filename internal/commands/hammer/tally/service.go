@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lockchaos/checker/trial"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 )
 
 // This file sums up the times in which single workers had no service.
@@ -89,7 +89,7 @@ type Stranding struct {
 
 // Remedy is the setting of a client against a kind of failover, and what a run with it has shown.
 type Remedy struct {
-	column.Advice
+	deployment.Advice
 	// Lock has the same setting as a text of --locks.
 	Lock string `json:"lock,omitempty"`
 	// NotRun is set if no run could have the setting. Earlier releases set Guessed if the lock might use another client.

@@ -10,7 +10,7 @@ import (
 	"lockchaos/internal/commands/hammer/search"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/versus/export"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/results"
 )
 
@@ -21,9 +21,9 @@ func Describe(t *export.File) *results.Result {
 		Kind: results.KindVersus, World: t.World, Started: t.Started, Complete: true, Page: export.Suite + ".html",
 		Decision: strings.Join(conclusion(t), " "), Method: t.Method,
 	}
-	var columns []*column.Column
+	var columns []*deployment.Deployment
 	for _, l := range t.Locks {
-		columns = append(columns, &l.Column)
+		columns = append(columns, &l.Deployment)
 	}
 	var names []string
 	for _, l := range t.Locks {

@@ -7,7 +7,7 @@ import (
 	"lockchaos/internal/client/host"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/versus/export"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/scenario"
 )
 
@@ -83,14 +83,14 @@ func limits(t *export.File) []string {
 	if t.Machine.AcceptsDials {
 		all = append(all, t.Machine.NotSilent())
 	}
-	if s.TTL < column.RedsyncTTL {
-		all = append(all, fmt.Sprintf("The TTL of %s is shorter than in production (redsync's default is %s). An outage that lasts until a lease expires grows with the TTL, so pass your own --ttl.", s.TTL, column.RedsyncTTL))
+	if s.TTL < deployment.RedsyncTTL {
+		all = append(all, fmt.Sprintf("The TTL of %s is shorter than in production (redsync's default is %s). An outage that lasts until a lease expires grows with the TTL, so pass your own --ttl.", s.TTL, deployment.RedsyncTTL))
 	}
 	return append(all, notesOn(t, []note{
 		{func(l *export.Lock) bool {
-			return hasSentinels(l) && l.Theirs == nil && l.Setup.DownAfter < column.StockDownAfter
+			return hasSentinels(l) && l.Theirs == nil && l.Setup.DownAfter < deployment.StockDownAfter
 		},
-			fmt.Sprintf("down-after is shorter than its default of %s. The downtime of a failover grows with down-after, so pass your own --down-after.", column.StockDownAfter)},
+			fmt.Sprintf("down-after is shorter than its default of %s. The downtime of a failover grows with down-after, so pass your own --down-after.", deployment.StockDownAfter)},
 		{isRedlock, "when two clients ask at once, the winner may hold only a bare majority, such as three of five servers. If one of these servers then loses the lock, a second client can acquire it."},
 		{func(l *export.Lock) bool { return l.Lock.Tries > 1 }, "redsync retries a refused attempt within one acquire, after a pause. These retries affect the downtime, and the cost with several clients."},
 		{hasSentinels, "a paused master that resumes in the middle of a failover may still have a replica, which then confirms a lock that the new master lacks."},

@@ -9,7 +9,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/column"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/report/document"
@@ -42,7 +42,7 @@ func steps(t *export.File) (all blocks) {
 }
 
 func hasHardenedTwin(t *export.File, l *export.Lock) bool {
-	return slices.ContainsFunc(t.Locks, func(o *export.Lock) bool { return o.Head == l.Head && o.Variant == column.Hardened })
+	return slices.ContainsFunc(t.Locks, func(o *export.Lock) bool { return o.Head == l.Head && o.Variant == deployment.Hardened })
 }
 
 func stepsOf(t *export.File, l *export.Lock) blocks {
