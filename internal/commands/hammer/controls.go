@@ -5,21 +5,16 @@ import (
 	"slices"
 
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/text/lists"
 )
 
 // This file injects the parts of a combination alone. One fault can prevent the harm of another, as a dead server keeps
 // all workers from the expired lock of a paused holder. A combination without a violation thus says nothing about its parts.
 
 // controlsOf returns the controls of some kinds that apply to a lock, unless the test has them already.
-func (m *scripted) controlsOf(kinds []*catalogue.Fault) (all []*catalogue.Fault) {
-	for _, k := range kinds {
-		for _, part := range k.Controls() {
-			if m.hasTarget(part) && !slices.Contains(m.kinds, part) && !slices.Contains(all, part) {
-				all = append(all, part)
-			}
-		}
-	}
-	return all
+func (m *scripted) controlsOf(kinds []*catalogue.Fault) []*catalogue.Fault {
+	parts := lists.Distinct(lists.FlatMap(kinds, (*catalogue.Fault).Controls))
+	return lists.Where(parts, func(part *catalogue.Fault) bool { return m.hasTarget(part) && !slices.Contains(m.kinds, part) })
 }
 
 // playControls gives all locks the controls of each combination that one of them has survived. They get the trials of a

@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // test is a plan while it runs.
@@ -74,8 +75,7 @@ func (t *test) counted(l *lock) *tally.Lock { return t.result.counts.Lock(l.name
 
 // rowOf returns the row in which a job counts.
 func (t *test) rowOf(j *job) *tally.Row {
-	rows := t.counted(j.lock).Rows
-	return rows[slices.IndexFunc(rows, func(row *tally.Row) bool { return row.Guard == j.guard })]
+	return lists.Find(t.counted(j.lock).Rows, func(row *tally.Row) bool { return row.Guard == j.guard })
 }
 
 // playRound runs, judges and counts some jobs at the same time.

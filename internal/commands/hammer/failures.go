@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // This file chooses the evidence for each bug and each cause that random faults have shown.
@@ -41,11 +42,8 @@ type Failure struct {
 }
 
 // Failures returns those that the caller should pack. Save then names their files in the result.
-func (r *Result) Failures() (all []Failure) {
-	for _, l := range r.counts.Locks() {
-		all = append(all, r.failuresOf(l)...)
-	}
-	return all
+func (r *Result) Failures() []Failure {
+	return lists.FlatMap(r.counts.Locks(), r.failuresOf)
 }
 
 func (r *Result) failuresOf(l *tally.Lock) (all []Failure) {

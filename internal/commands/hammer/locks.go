@@ -15,6 +15,7 @@ import (
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/program"
 	"lockchaos/workloads/workload"
 )
@@ -48,10 +49,7 @@ func (p *Plan) addLocks(o request) (err error) {
 		return err
 	}
 	p.servers = o.servers(p.settings)
-	var columns []*deployment.Deployment
-	for _, l := range p.locks {
-		columns = append(columns, l.Deployment)
-	}
+	columns := lists.Map(p.locks, func(l *lock) *deployment.Deployment { return l.Deployment })
 	namesMinority := slices.ContainsFunc(p.named, func(k *catalogue.Fault) bool {
 		return k.Has(catalogue.MinorityRestart) || k.Has(catalogue.MinorityClock)
 	})
@@ -76,12 +74,9 @@ func (p *Plan) withText(l *lock, text string) (*lock, error) {
 	return changed[0], nil
 }
 
-func parseLocks(texts []string, servers experiment.Servers) (all []*lock, err error) {
+func parseLocks(texts []string, servers experiment.Servers) ([]*lock, error) {
 	columns, err := deployment.Parse(texts, servers)
-	for _, c := range columns {
-		all = append(all, &lock{Deployment: c})
-	}
-	return all, err
+	return lists.Map(columns, func(c *deployment.Deployment) *lock { return &lock{Deployment: c} }), err
 }
 
 func (l *lock) target() catalogue.Setup {

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/nearest"
 	"lockchaos/workloads"
 )
@@ -39,13 +40,8 @@ type request struct {
 }
 
 // defaultFaults returns the faults of a call that names none.
-func defaultFaults() (names []string) {
-	for _, k := range catalogue.All() {
-		if k.Default && k.Of == nil {
-			names = append(names, k.Name)
-		}
-	}
-	return names
+func defaultFaults() []string {
+	return catalogue.Names(lists.Where(catalogue.All(), func(k *catalogue.Fault) bool { return k.Default && k.Of == nil }))
 }
 
 const (
@@ -113,10 +109,7 @@ func (o request) kinds() (kinds []*catalogue.Fault, err error) {
 	if slices.Contains(kinds, catalogue.CrashWithSettings) && !slices.Contains(kinds, catalogue.Crash) {
 		kinds = slices.Insert(kinds, 0, catalogue.Crash)
 	}
-	var selected []*catalogue.Fault
-	for _, k := range kinds {
-		selected = append(selected, k.Selects()...)
-	}
+	selected := lists.FlatMap(kinds, (*catalogue.Fault).Selects)
 	for _, k := range catalogue.InOrder(catalogue.Names(selected)) {
 		if !slices.ContainsFunc(kinds, k.IsLike) {
 			kinds = append(kinds, k)
@@ -168,10 +161,7 @@ func (o request) accepted() (findings []string, err error) {
 	if err != nil {
 		return nil, input.BadFlag("accept", err)
 	}
-	for _, name := range names {
-		findings = append(findings, accept.Findings(name)...)
-	}
-	return findings, nil
+	return lists.FlatMap(names, accept.Findings), nil
 }
 
 // shortestLease returns the lease to which the servers raise a shorter one. For etcd, that is one and a half

@@ -17,6 +17,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -136,11 +137,8 @@ func New(e experiment.Experiment, c Caller) (p *Plan, err error) {
 }
 
 // Commands returns the commands of the adapters, so that the caller can check them before they run.
-func (p *Plan) Commands() (all [][]string) {
-	for _, l := range p.locks {
-		all = append(all, l.Command)
-	}
-	return all
+func (p *Plan) Commands() [][]string {
+	return lists.Map(p.locks, func(l *lock) []string { return l.Command })
 }
 
 // Batch returns a sample scenario for each lock and each kind of fault. The caller adds their world and their

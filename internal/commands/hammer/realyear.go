@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -57,7 +58,7 @@ func (t *test) measureOnServers(ctx context.Context, labs []*annual.Lab, cols []
 	slices.SortStableFunc(runs, func(a, b annual.Playable) int { return cmp.Compare(b.Takes(), a.Takes()) })
 	t.playOnServers(ctx, runs)
 	// Dozens of starts can overload a busy machine. One run that did not start would void the estimate of its lock.
-	if failed := slices.DeleteFunc(slices.Clone(runs), func(r annual.Playable) bool { return !r.HasNotRun() }); len(failed) > 0 && len(failed) < len(runs) {
+	if failed := lists.Where(runs, annual.Playable.HasNotRun); len(failed) > 0 && len(failed) < len(runs) {
 		t.playOnServers(ctx, failed)
 	}
 	for i, p := range plans {
@@ -143,11 +144,7 @@ func (p *Plan) builtInLike(x *yearLock) (*annual.Lab, error) {
 
 // timeOf returns how long some runs take side by side.
 func (p *Plan) timeOf(runs []annual.Playable) time.Duration {
-	var lengths []time.Duration
-	for _, r := range runs {
-		lengths = append(lengths, r.Takes())
-	}
-	return p.sideBySide(lengths, annual.RealWorkers, inYear)
+	return p.sideBySide(lists.Map(runs, annual.Playable.Takes), annual.RealWorkers, inYear)
 }
 
 // expectedRealYear is a first guess for the meter.

@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/text/lists"
 	"lockchaos/workloads/workload"
 )
 
@@ -63,7 +64,7 @@ func (m *scripted) tryRemedies(ctx context.Context, t *test) error {
 			}
 		}
 	}
-	if err := runRemedies(ctx, t.batch, slices.DeleteFunc(slices.Clone(all), func(x remedyTrial) bool { return x.job == nil })); err != nil {
+	if err := runRemedies(ctx, t.batch, lists.Where(all, func(x remedyTrial) bool { return x.job != nil })); err != nil {
 		return err
 	}
 	for _, x := range all {
@@ -126,10 +127,7 @@ func (m *scripted) planRemedy(l *lock, counted *tally.Lock, k *catalogue.Fault) 
 
 // runRemedies runs all trials at once. If a version of a client lacks its setting, each trial gets a run of its own.
 func runRemedies(ctx context.Context, batch runner.Batch, all []remedyTrial) error {
-	var jobs []*job
-	for _, x := range all {
-		jobs = append(jobs, x.job)
-	}
+	jobs := lists.Map(all, func(x remedyTrial) *job { return x.job })
 	if jobs == nil {
 		return nil
 	}

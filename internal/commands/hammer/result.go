@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/versions"
+	"lockchaos/internal/text/lists"
 )
 
 // The folder of a hammer has it as JSON in File, and as HTML in Page.
@@ -102,11 +103,8 @@ func IndexOfIncident(kinds []string, name string) int {
 type Violation struct{ Kind, Run string }
 
 // Violations returns those that can be saved as a failure file, the most telling first.
-func (r *Result) Violations() (all []Violation) {
-	for _, x := range r.counts.Violations() {
-		all = append(all, Violation{x.Kind, filepath.Join(r.Dir, x.Run)})
-	}
-	return all
+func (r *Result) Violations() []Violation {
+	return lists.Map(r.counts.Violations(), func(x tally.Incident) Violation { return Violation{x.Kind, filepath.Join(r.Dir, x.Run)} })
 }
 
 // Save saves the result and its pages in Dir.
@@ -151,6 +149,6 @@ func (r *Result) finish(why error) (*Result, error) {
 	if hasUnseen || slices.ContainsFunc(r.counts.Locks(), (*tally.Lock).HasRun) {
 		return r, nil
 	}
-	row := rows[slices.IndexFunc(rows, func(row *tally.Row) bool { return row.Error != nil })]
+	row := lists.Find(rows, func(row *tally.Row) bool { return row.Error != nil })
 	return nil, fmt.Errorf("%s, %s: %s", row.Lock, row.Label, row.Error.Words)
 }

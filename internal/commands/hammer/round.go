@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/text/lists"
 )
 
 // round is what all locks get in one run each, on new servers.
@@ -121,7 +122,7 @@ func (p *Plan) fitAtOnce(batch runner.Batch, jobs []*job) int {
 	withoutWaiting, cancel := context.WithCancel(context.Background())
 	cancel()
 	for i, j := range jobs {
-		alone := p.samples[slices.IndexFunc(p.samples, func(x sample) bool { return x.lock == j.lock })].scenario
+		alone := lists.Find(p.samples, func(x sample) bool { return x.lock == j.lock }).scenario
 		_, free, err := world.Reserve(withoutWaiting, runner.Run{Scenario: alone, Guard: j.guard}.Spec())
 		if err != nil {
 			return max(1, i)

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/vclock"
 	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/lists"
 )
 
 // scripted is the mode in which each fault strikes a holder at the worst moment that we know, one after the other.
@@ -246,7 +247,7 @@ func (m *scripted) playInTurn(ctx context.Context, t *test) error {
 
 // fitTogether allows fewer runs of a lock whose workers ask several servers in each attempt.
 func (m *scripted) fitTogether(batch runner.Batch, jobs []*job) bool {
-	voting := slices.DeleteFunc(slices.Clone(jobs), func(j *job) bool { return !j.lock.target().HasVotes })
+	voting := lists.Where(jobs, func(j *job) bool { return j.lock.target().HasVotes })
 	return len(jobs) <= batch.Jobs && len(voting) <= 2*m.machine.processors
 }
 

@@ -18,6 +18,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/workloads/workload"
 )
@@ -180,11 +181,8 @@ func (p *Plan) expectedSearch(batch runner.Batch) time.Duration {
 	return guessOf(p.Search().Simulated()) + (1+laterRounds)*confirm.Length(p.Search(), batch)
 }
 
-func guessOf(cells []*search.Cell) (sum time.Duration) {
-	for _, c := range cells {
-		sum += c.Guess()
-	}
-	return sum / time.Duration(runtime.GOMAXPROCS(0))
+func guessOf(cells []*search.Cell) time.Duration {
+	return lists.Sum(cells, (*search.Cell).Guess) / time.Duration(runtime.GOMAXPROCS(0))
 }
 
 // simulate searches the cells that the simulation has.

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // This file saves the hours that a long lease would take on real servers. Each try gets servers of its own, and all
@@ -57,10 +58,7 @@ func (m *scripted) allJobs() (jobs []*job, length time.Duration) {
 		}
 	}
 	slices.SortStableFunc(jobs, func(a, b *job) int { return int((m.lasts(b.round) - m.lasts(a.round)).Seconds()) })
-	var lengths []time.Duration
-	for _, j := range jobs {
-		lengths = append(lengths, m.lasts(j.round)+queuesOfATrial*queueOf(m.settings))
-	}
+	lengths := lists.Map(jobs, func(j *job) time.Duration { return m.lasts(j.round) + queuesOfATrial*queueOf(m.settings) })
 	return jobs, m.sideBySide(lengths, m.settings.Workers, inTable)
 }
 

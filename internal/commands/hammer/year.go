@@ -18,6 +18,7 @@ import (
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
@@ -136,7 +137,7 @@ func (t *test) measureYear(ctx context.Context) error {
 	if t.batch.IsSimulated() {
 		p.bubble = t.batch.Around
 	}
-	var plain, cured []*yearLock
+	var plain []*yearLock
 	for _, l := range t.locks {
 		if !l.isBeside {
 			plain = append(plain, t.yearLockOf(l, l.Text))
@@ -146,9 +147,7 @@ func (t *test) measureYear(ctx context.Context) error {
 	t.meter.expectLater(t.expectedCures(plain))
 	t.measureAll(ctx, plain)
 	t.meter.expectLater(0)
-	for _, x := range plain {
-		cured = append(cured, t.curesOf(x)...)
-	}
+	cured := lists.FlatMap(plain, t.curesOf)
 	p.guessed = p.simulated
 	for _, x := range cured {
 		if x.Unmeasured == "" {

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"lockchaos/internal/text/lists"
 )
 
 // This file has the one rule that decides, and varies its assumptions and its budget.
@@ -40,7 +42,7 @@ func (y *Year) Decide() error {
 
 // Missing returns the locks that have no estimate. Each of them might be the best, so no other one is chosen.
 func (y *Year) Missing() []Column {
-	return slices.DeleteFunc(slices.Clone(y.Columns), func(c Column) bool { return c.Unmeasured == "" || c.Cure != nil })
+	return lists.Where(y.Columns, func(c Column) bool { return c.Unmeasured != "" && c.Cure == nil })
 }
 
 // WithoutAGuard returns the lock to take if nothing can guard the data, or "".
@@ -69,10 +71,7 @@ func (y *Year) Helps(cured Column) bool {
 
 // Find returns the column of a name, or an empty one.
 func (y *Year) Find(name string) Column {
-	if i := slices.IndexFunc(y.Columns, func(c Column) bool { return c.Name == name }); i >= 0 {
-		return y.Columns[i]
-	}
-	return Column{}
+	return lists.Find(y.Columns, func(c Column) bool { return c.Name == name })
 }
 
 // choose returns the lock with the fewest machines that fits the budget. Among those, one that needs no cure wins,

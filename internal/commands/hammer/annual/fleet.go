@@ -7,6 +7,7 @@ import (
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // This file chooses the workers that a run simulates. Each has the user's rate of jobs, and as many rivals for its key.
@@ -31,10 +32,7 @@ func (l *Lab) copy() *Lab {
 
 // stretch multiplies the work and the rests, so the load stays.
 func (l *Lab) stretch(by float64) {
-	var all scenario.Times
-	for _, work := range l.Scenario.Workload.Work {
-		all = append(all, locks.Duration(by*float64(work)))
-	}
+	all := lists.Map(l.Scenario.Workload.Work, func(work locks.Duration) locks.Duration { return locks.Duration(by * float64(work)) })
 	l.Rest, l.Scenario.Workload.Work = time.Duration(by*float64(l.Rest)), all
 }
 

@@ -17,9 +17,8 @@ import (
 
 // moment is a time in the run of a seed.
 type moment struct {
-	seed   int64
-	at     time.Duration
-	holder string // or ""
+	seed int64
+	at   time.Duration
 }
 
 // calm is what the workers do without faults. A hold is exposed if a rival asks before it ends, or with votes, if it
@@ -39,7 +38,7 @@ func (c *calm) add(seed int64, m *checker.Measurement, seen outage.Period) {
 		}
 		c.held += hold.Within(seen).Length()
 		if p := hold.Exposed.Within(seen); p.Length() > 0 {
-			c.exposed, c.lengths = append(c.exposed, moment{seed, p.From, hold.Worker}), append(c.lengths, p.Length())
+			c.exposed, c.lengths = append(c.exposed, moment{seed, p.From}), append(c.lengths, p.Length())
 			c.inRisk += p.Length()
 		}
 	}

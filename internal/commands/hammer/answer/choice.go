@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	remedies "lockchaos/internal/engine/remedy"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -79,12 +80,7 @@ func onHiddenExpiries(y *annual.Year) string {
 	if y.Dominant() != nil {
 		return ""
 	}
-	for _, col := range y.Columns {
-		if words := onHeavierTail(y.ExpiryOf(col)); words != "" {
-			return words
-		}
-	}
-	return ""
+	return cmp.Or(lists.Map(y.Columns, func(col annual.Column) string { return onHeavierTail(y.ExpiryOf(col)) })...)
 }
 
 // causesOf names those that have at least a fifth of the expired leases.
@@ -211,13 +207,8 @@ func noneMeets(y *annual.Year) string {
 	return "No set-up meets"
 }
 
-func namesOf(all []annual.Column, fits func(annual.Column) bool) (names []string) {
-	for _, col := range all {
-		if fits(col) {
-			names = append(names, col.Name)
-		}
-	}
-	return names
+func namesOf(all []annual.Column, fits func(annual.Column) bool) []string {
+	return lists.Map(lists.Where(all, fits), func(col annual.Column) string { return col.Name })
 }
 
 // withZones names a lock with the zones that its estimate assumes.
@@ -276,12 +267,9 @@ func hasMostViolations(y *annual.Year, col annual.Column) bool {
 
 // lockOf returns the lock of the table that a column belongs to, or nil.
 func (t table) lockOf(col annual.Column) *tally.Lock {
-	for _, l := range t.locks {
-		if l.Name == col.Name || withCure(t.r.Year, annual.Column{Name: l.Name}).Name == col.Name {
-			return l
-		}
-	}
-	return nil
+	return lists.Find(t.locks, func(l *tally.Lock) bool {
+		return l.Name == col.Name || withCure(t.r.Year, annual.Column{Name: l.Name}).Name == col.Name
+	})
 }
 
 // othersThatFit names each other lock once, so that nobody leaves a set-up that fits.
@@ -313,7 +301,7 @@ func nearestToBudget(y *annual.Year) annual.Column {
 
 // onTwoHolders gives the reason for the choice, if nothing guards the data.
 func onTwoHolders(y *annual.Year) string {
-	fitting := slices.DeleteFunc(y.Candidates(), func(c annual.Column) bool { return !y.Fits(c) })
+	fitting := lists.Where(y.Candidates(), y.Fits)
 	switch {
 	case !y.IsUnguarded || len(fitting) == 1:
 		return ""

@@ -15,6 +15,7 @@ import (
 	remedies "lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/workloads/workload"
 )
@@ -22,16 +23,11 @@ import (
 // This file has the sentences that follow from the table. It advises only what stayed right and kept working.
 
 func (t table) sound() []*tally.Lock {
-	return slices.DeleteFunc(slices.Clone(t.locks), func(l *tally.Lock) bool { return !t.r.IsSound(l) })
+	return lists.Where(t.locks, t.r.IsSound)
 }
 
-func names(locks []*tally.Lock, fits func(*tally.Lock) bool) (all []string) {
-	for _, l := range locks {
-		if fits(l) {
-			all = append(all, l.Name)
-		}
-	}
-	return all
+func names(locks []*tally.Lock, fits func(*tally.Lock) bool) []string {
+	return lists.Map(lists.Where(locks, fits), func(l *tally.Lock) string { return l.Name })
 }
 
 func hadTwoHolders(l *tally.Lock) bool {
@@ -42,25 +38,14 @@ func hadTwoHolders(l *tally.Lock) bool {
 func lostLock(l *tally.Lock) bool { return hadTwoHolders(l) || len(l.Trials().LockLost()) > 0 }
 
 func kindsOf(tries tally.Cell) []*catalogue.Fault {
-	var names []string
-	for _, t := range tries {
-		names = append(names, t.Kind)
-	}
-	return slices.DeleteFunc(append(catalogue.InOrder(names), tally.Failover, plan.Random), func(k *catalogue.Fault) bool {
-		return !slices.ContainsFunc(tries, func(t tally.Trials) bool { return t.Kind == k.Name })
-	})
+	names := lists.Map(tries, func(t tally.Trials) string { return t.Kind })
+	return lists.Where(append(catalogue.InOrder(names), tally.Failover, plan.Random), func(k *catalogue.Fault) bool { return slices.Contains(names, k.Name) })
 }
 
 // nouns lists the kinds of some tries.
 func nouns(tries tally.Cell) string { return oneOf(kindsOf(tries)) }
 
-func oneOf(kinds []*catalogue.Fault) string {
-	var all []string
-	for _, k := range kinds {
-		all = append(all, k.One())
-	}
-	return anyOf(all)
-}
+func oneOf(kinds []*catalogue.Fault) string { return anyOf(lists.Map(kinds, (*catalogue.Fault).One)) }
 
 // nounsWithLease also names the lease of a kind that did not have the user's lease.
 func (t table) nounsWithLease(tries tally.Cell) string {
@@ -75,7 +60,7 @@ func (t table) nounsWithLease(tries tally.Cell) string {
 		}
 		all = append(all, noun)
 	}
-	return anyOf(slices.DeleteFunc(all, seenBefore()))
+	return anyOf(lists.Distinct(all))
 }
 
 func anyOf(all []string) string {
@@ -145,11 +130,8 @@ func (t table) nextStep() string {
 	return "The test does not prove a bug either."
 }
 
-func (t table) lockTries(l *tally.Lock) (all tally.Cell) {
-	for _, k := range append(t.r.Kinds(), tally.Failover) {
-		all = append(all, l.Cell(k)...)
-	}
-	return all
+func (t table) lockTries(l *tally.Lock) tally.Cell {
+	return lists.FlatMap(append(t.r.Kinds(), tally.Failover), l.Cell)
 }
 
 func (t table) priceOf(tries tally.Cell) string {
@@ -193,19 +175,23 @@ func rowsLike(like *tally.Row, locks []*tally.Lock) (all []*tally.Row) {
 	return all
 }
 
-func locksIn(rows []*tally.Row) string {
-	var all []string
-	for _, row := range rows {
-		all = append(all, row.Lock)
+func locksIn(rows []*tally.Row) []string {
+	return lists.Map(rows, func(row *tally.Row) string { return row.Lock })
+}
+
+// someLocks lists some names, or says "each lock" if they are all of several.
+func (t table) someLocks(names []string) string {
+	if len(names) > 1 && len(names) == len(t.locks) {
+		return "each lock"
 	}
-	return plural.List(all, "and")
+	return plural.List(names, "and")
 }
 
 // advised returns the rows of the best guard, or nil. It must have met two holders, and must never have been wrong or
 // stuck. A guard that needs no token comes first, because a server cannot lose what it relies on.
 func (t table) advised() (best []*tally.Row) {
 	for _, g := range t.guards() {
-		rows := slices.DeleteFunc(rowsLike(g, t.sound()), func(row *tally.Row) bool { return row.TwoHolders == 0 })
+		rows := lists.Where(rowsLike(g, t.sound()), func(row *tally.Row) bool { return row.TwoHolders > 0 })
 		failed := slices.ContainsFunc(rowsLike(g, t.locks), func(row *tally.Row) bool {
 			return row.Wrong != nil || len(row.StuckFences()) > 0 || t.caughtUpByLuck(row)
 		})
@@ -228,11 +214,7 @@ func (t table) caughtUpByLuck(row *tally.Row) bool {
 // onGuards returns the limits of the guard apart if the estimate leaves a terminal no room for them.
 func (t table) onGuards() (words, limits string) {
 	if rows := t.advised(); rows != nil {
-		locks := locksIn(rows)
-		if len(rows) > 1 && len(rows) == len(t.locks) {
-			locks = "each lock"
-		}
-		proof := " With " + locks + ", " + t.shortGuardNoun(rows[0]) + " kept the data correct and never blocked the work."
+		proof := " With " + t.someLocks(locksIn(rows)) + ", " + t.shortGuardNoun(rows[0]) + " kept the data correct and never blocked the work."
 		if hasCosts(t.r.Year) && len(rows) == len(t.locks) { // the table says so, and the year needs the room
 			proof = ""
 		}
@@ -256,9 +238,9 @@ func (t table) onGuards() (words, limits string) {
 // onWrongGuards has a sentence for each guard that let the data go wrong.
 func (t table) onWrongGuards() (words string) {
 	for _, g := range t.guards() {
-		wrong := slices.DeleteFunc(rowsLike(g, t.locks), func(row *tally.Row) bool { return !row.Guarded || row.Wrong == nil })
+		wrong := lists.Where(rowsLike(g, t.locks), func(row *tally.Row) bool { return row.Guarded && row.Wrong != nil })
 		if len(wrong) > 0 {
-			words = joined(words, fmt.Sprintf("Do not rely on %s: it did not keep the %s correct with %s.", t.guardNoun(g), dataName(t.r), locksIn(wrong)), t.onWeakFence(wrong[0]))
+			words = joined(words, fmt.Sprintf("Do not rely on %s: it did not keep the %s correct with %s.", t.guardNoun(g), dataName(t.r), plural.List(locksIn(wrong), "and")), t.onWeakFence(wrong[0]))
 		}
 	}
 	return words
@@ -278,7 +260,7 @@ func (t table) onStuckFences() (all []string) {
 		}
 		if stuck != nil && !slices.ContainsFunc(rows, func(row *tally.Row) bool { return row.Wrong != nil }) {
 			all = append(all, fmt.Sprintf("The fencing token kept the %s correct, but blocked the work with %s. After %s, the token counter was reset, so the database rejected every new token. "+
-				"To repair that, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), locksIn(stuck), nouns(after)))
+				"To repair that, raise the token counter above the last accepted token: see docs/fencing.md.", dataName(t.r), plural.List(locksIn(stuck), "and"), nouns(after)))
 		}
 	}
 	return all
@@ -294,7 +276,7 @@ func (t table) whatTheWorkDid(tries tally.Cell) string {
 	case trial.Back:
 		return "was back within " + duration.Seconds(tries.WithWork(worst).Longest())
 	default:
-		return "was " + t.outcomeCell(worst, tries.WithWork(worst)).Text
+		return "was " + outcomeCell(worst, tries.WithWork(worst)).Text
 	}
 }
 
@@ -304,10 +286,10 @@ func (t table) untested(asAWhole bool) (all []string) {
 	locks := map[string][]string{}
 	for _, l := range t.locks {
 		faults := map[string][]string{}
-		for _, k := range t.r.Kinds() {
+		for _, k := range t.r.KindsOn(l) {
 			tries := l.Cell(k)
 			hasUntested := len(tries.With(trial.Untested)) > 0 || tries.Worst() == trial.Untested
-			if !l.Applies(k) || !hasUntested || l.Unseen != nil || asAWhole != (tries.Worst() == trial.Untested) {
+			if !hasUntested || l.Unseen != nil || asAWhole != (tries.Worst() == trial.Untested) {
 				continue
 			}
 			faults[tries.Explain()] = append(faults[tries.Explain()], k.Name)

@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -43,15 +44,9 @@ func (t table) conditions() []string {
 
 // byValue joins the locks that have the same sentence. The sentence has a %s for their names, or is "".
 func (t table) byValue(sentence func(*tally.Lock) string) (all []string) {
-	for _, l := range t.locks {
-		same := names(t.locks, func(other *tally.Lock) bool { return sentence(other) == sentence(l) })
-		if sentence(l) == "" || same[0] != l.Name {
-			continue
-		}
-		if len(same) == len(t.locks) && len(same) > 1 {
-			same = []string{"each lock"}
-		}
-		all = append(all, fmt.Sprintf(sentence(l), plural.List(same, "and")))
+	for _, format := range lists.Distinct(lists.NonZero(lists.Map(t.locks, sentence)...)) {
+		same := names(t.locks, func(l *tally.Lock) bool { return sentence(l) == format })
+		all = append(all, fmt.Sprintf(format, t.someLocks(same)))
 	}
 	return all
 }

@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 )
 
 // This file words the cell of a fault, with its conditions.
@@ -25,10 +26,7 @@ func (t table) faultCell(l *tally.Lock, k *catalogue.Fault) cell {
 	m := slices.MinFunc(t.r.Moments(l, k), func(a, b *catalogue.Fault) int { return rank(a) - rank(b) })
 	worst := l.Cell(m).Worst()
 	tries := l.Cell(m).Deciding(worst).With(worst)
-	c := t.outcomeCell(worst, tries)
-	if worst == trial.Back && !l.HasOwnTimeouts { // our short timeouts would flatter
-		c.Text = "recovers"
-	}
+	c := cellOfLock(l, worst, tries)
 	c.kind, c.outcome, c.Notes = m, worst, t.conditionsOf(l, m, tries)
 	if lost := l.Cell(m).LockLost(); len(lost) > 0 && (worst == trial.Back || worst == trial.Held) {
 		c.Text, c.Tone, c.Notes = "lock lost", bad, []string{lost[0].Condition}
@@ -57,8 +55,16 @@ func withReservations(c cell, x tally.Reservations) cell {
 	return c
 }
 
+// cellOfLock is like outcomeCell, but has a time only with the user's timeouts. Our short ones would flatter.
+func cellOfLock(l *tally.Lock, o trial.Outcome, tries tally.Cell) cell {
+	if o == trial.Back && !l.HasOwnTimeouts {
+		return cell{Text: "recovers"}
+	}
+	return outcomeCell(o, tries)
+}
+
 // outcomeCell takes the tries with that outcome.
-func (t table) outcomeCell(o trial.Outcome, tries tally.Cell) cell {
+func outcomeCell(o trial.Outcome, tries tally.Cell) cell {
 	switch o {
 	case trial.Broke:
 		return cell{Text: "two holders", Tone: bad}
@@ -131,7 +137,7 @@ func footnotesOf(blocks ...[]line) (all footnotes) {
 			all = append(all, c.Notes...)
 		}
 	}
-	return slices.DeleteFunc(all, seenBefore())
+	return lists.Distinct(all)
 }
 
 // marks returns the signs of some conditions. If a table has more conditions than signs, they are numbers.
@@ -153,10 +159,7 @@ func (t table) footnotes() (lines []string) {
 	for _, condition := range all {
 		lines = append(lines, all.marks(condition)+" "+condition)
 	}
-	if note := t.mode().remarks().footnote; note != "" {
-		lines = append(lines, note)
-	}
-	return slices.Concat(lines, onGuardsSideBySide(t.r), t.clients(), t.byValue(changedDefaults))
+	return slices.Concat(lines, lists.NonZero(t.mode().remarks().footnote), onGuardsSideBySide(t.r), t.clients(), t.byValue(changedDefaults))
 }
 
 // outageInCell has two digits, so that three locks with footnotes fit into 80 columns.

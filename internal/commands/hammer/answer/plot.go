@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/drawing"
+	"lockchaos/internal/text/lists"
 )
 
 // This file draws what happened over time: the whole test, and the seconds around one incident.
@@ -70,12 +71,7 @@ func course(r *tally.Result, row *tally.Row) drawing.Course {
 		data.Rings = append(data.Rings, [2]float64{ms(w[0]), float64(w[1])})
 	}
 	k := drawing.Course{Width: wide, To: p.Length.Seconds(), Panels: []drawing.Panel{data}}
-	for _, b := range p.Bands {
-		k.Bands = append(k.Bands, faultBand(b))
-	}
-	for _, s := range p.Downtimes {
-		k.Bands = append(k.Bands, downtimeBand(s))
-	}
+	k.Bands = slices.Concat(lists.Map(p.Bands, faultBand), lists.Map(p.Downtimes, downtimeBand))
 	return k
 }
 
@@ -209,10 +205,7 @@ func overlapsOf(lane evidence.Lane, others []evidence.Lane) (all []drawing.Span)
 
 // overlaps joins those that follow each other closely. The lanes have the exact times.
 func overlaps(t evidence.Timeline) (all []drawing.Span) {
-	var each []drawing.Span
-	for _, lane := range t.Lanes {
-		each = append(each, overlapsOf(lane, t.Lanes)...)
-	}
+	each := lists.FlatMap(t.Lanes, func(lane evidence.Lane) []drawing.Span { return overlapsOf(lane, t.Lanes) })
 	slices.SortFunc(each, func(a, b drawing.Span) int { return cmp.Compare(a.From, b.From) })
 	for _, s := range each {
 		if last := len(all) - 1; last >= 0 && s.From-all[last].To < ms(t.To-t.From)/15 {

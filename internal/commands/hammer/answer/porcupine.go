@@ -83,8 +83,6 @@ func (t table) onPicture() string {
 		return ""
 	case confirmed == nil:
 		return "Porcupine has drawn the first incident"
-	case len(confirmed) == len(t.locks) && len(confirmed) > 1:
-		return "Porcupine confirms two holders with each lock"
 	}
-	return "Porcupine confirms two holders with " + plural.List(confirmed, "and")
+	return "Porcupine confirms two holders with " + t.someLocks(confirmed)
 }

@@ -112,13 +112,7 @@ func (t table) inconclusive() (all []string) {
 // files lists the failure file of each cause and of each bug, with one item for each lock.
 func (t table) files() (all []document.Item) {
 	for _, l := range t.locks {
-		var files []string
-		for _, e := range l.Rows[0].Evidence {
-			if e.File != "" {
-				files = append(files, e.File)
-			}
-		}
-		all = slices.Concat(all, unsaved(l), document.Items(strings.Join(files, ", ")))
+		all = slices.Concat(all, unsaved(l), document.Items(strings.Join(l.Files(), ", ")))
 	}
 	return all
 }
@@ -126,10 +120,8 @@ func (t table) files() (all []document.Item) {
 // links is like files for a page, with a download for each file.
 func (t table) links() (all []document.Item) {
 	for _, l := range t.locks {
-		for _, e := range l.Rows[0].Evidence {
-			if e.File != "" {
-				all = append(all, document.Item{Text: e.File, Link: "./" + filepath.Base(e.File)})
-			}
+		for _, file := range l.Files() {
+			all = append(all, document.Item{Text: file, Link: "./" + filepath.Base(file)})
 		}
 		all = append(all, unsaved(l)...)
 	}

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -100,7 +101,7 @@ func (t searched) cell(l *tally.Lock, k *catalogue.Fault) cell {
 			c.Notes = []string{"The outage is unknown: " + trials.Explain() + "."}
 		}
 	}
-	c.Notes = slices.DeleteFunc([]string{joined(append(c.Notes, remarksOn(worst)...)...)}, func(note string) bool { return note == "" })
+	c.Notes = lists.NonZero(joined(append(c.Notes, remarksOn(worst)...)...))
 	return c
 }
 
@@ -162,9 +163,5 @@ func onSearch(l *tally.Lock, k *catalogue.Fault) string {
 
 // Work returns the word for what some measured trials of a lock did to the work, such as "ok" or "down".
 func Work(l *tally.Lock, trials tally.Cell) Entry {
-	c := table{}.outcomeCell(trials.WorstWork(), trials.WithWork(trials.WorstWork()))
-	if trials.WorstWork() == trial.Back && !l.HasOwnTimeouts {
-		c.Text = "recovers"
-	}
-	return c
+	return cellOfLock(l, trials.WorstWork(), trials.WithWork(trials.WorstWork()))
 }

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
 )
@@ -19,7 +20,7 @@ import (
 // This file words the failovers behind one address.
 
 func (t table) moves() []*catalogue.Fault {
-	return slices.DeleteFunc(t.r.Kinds(), func(k *catalogue.Fault) bool { return !k.Moves })
+	return lists.Where(t.r.Kinds(), func(k *catalogue.Fault) bool { return k.Moves })
 }
 
 // service has the shortest and the longest time for which a worker had no service.

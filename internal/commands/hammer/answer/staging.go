@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -141,10 +142,7 @@ func (t table) stoppage(row *tally.Row, x trial.Stoppage) string {
 	if x.Lasts {
 		words += ", until the end"
 	}
-	var why []string
-	for _, a := range x.Causes {
-		why = append(why, causes[a.Cause]+" for "+duration.Seconds(a.Length))
-	}
+	why := lists.Map(x.Causes, func(a trial.Answer) string { return causes[a.Cause] + " for " + duration.Seconds(a.Length) })
 	switch len(why) {
 	case 0:
 		return words + "."
@@ -164,7 +162,7 @@ func (t table) failoverCell(l *tally.Lock) cell {
 	case end.Cause == trial.Client:
 		return cell{Text: "never back", Tone: bad}
 	}
-	return t.outcomeCell(tries.Worst(), tries.With(tries.Worst()))
+	return outcomeCell(tries.Worst(), tries.With(tries.Worst()))
 }
 
 // ends has a paragraph for each lock whose runs did not end well: what a new connection met, and what to do.
@@ -336,11 +334,7 @@ func (t table) stagingNotes() []string {
 		all = append(all, fmt.Sprintf("The client of %s is go-redis, which reconnects on READONLY. Most other clients do not, so try yours, as with --locks redis-py@8.2.1.", plural.List(locks, "and")))
 	}
 	for _, row := range t.r.Rows {
-		for _, line := range cmp.Or(row.Journal, new(tally.Journal)).Cautions {
-			if !slices.Contains(all, line) {
-				all = append(all, line)
-			}
-		}
+		all = append(all, cmp.Or(row.Journal, new(tally.Journal)).Cautions...)
 	}
-	return all
+	return lists.Distinct(all)
 }

@@ -227,10 +227,10 @@ func (t table) speed() line {
 func (t table) outageCell(l *tally.Lock) cell {
 	tries := t.lockTries(l)
 	if slices.ContainsFunc(l.Rows, func(row *tally.Row) bool { return row.Stuck != nil && row.Outage.Length > 2*t.r.Settings.TTL }) {
-		return t.outcomeCell(trial.Stuck, nil)
+		return outcomeCell(trial.Stuck, nil)
 	}
 	if worst := tries.WorstWork(); worst == trial.Stuck || worst == trial.Down {
-		return t.outcomeCell(worst, nil)
+		return outcomeCell(worst, nil)
 	}
 	return cell{Text: duration.Seconds(max(l.Outage(), tries.WithWork(trial.Back, trial.Held).Longest()))}
 }
@@ -277,7 +277,7 @@ func (t table) outages() []line {
 	return t.kindLines(func(l *tally.Lock, k *catalogue.Fault) cell {
 		worst := l.Cell(k).WorstWork()
 		tries := l.Cell(k).WithWork(worst)
-		c := t.outcomeCell(worst, tries)
+		c := outcomeCell(worst, tries)
 		switch {
 		case !l.Applies(k):
 			c = cell{Text: notApplicable}

@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history/lockkey"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -50,7 +51,7 @@ func downAfters(r *tally.Result, except time.Duration) (all []string) {
 			all = append(all, duration.Exact(l.DownAfter))
 		}
 	}
-	return slices.DeleteFunc(all, seenBefore())
+	return lists.Distinct(all)
 }
 
 func dataName(r *tally.Result) string {
@@ -78,7 +79,7 @@ func nameOf(row *tally.Row) string { return row.Lock + " " + withGuard(row) }
 
 // joined makes one paragraph of some sentences, which may be empty.
 func joined(sentences ...string) string {
-	return strings.Join(slices.DeleteFunc(slices.Clone(sentences), func(s string) bool { return s == "" }), " ")
+	return strings.Join(lists.NonZero(sentences...), " ")
 }
 
 // firstIncident tells the first loss, or else the first time that two workers had the lock.
@@ -162,7 +163,7 @@ func problems(r *tally.Result) (all, accepted []string) {
 			accepted = append(accepted, fmt.Sprintf("%s also has the finding %s, which does not fail the test by itself: %s.", l.Name, m.Name, m.Words))
 		}
 	}
-	return slices.DeleteFunc(all, seenBefore()), slices.DeleteFunc(accepted, seenBefore())
+	return lists.Distinct(all), lists.Distinct(accepted)
 }
 
 // fixOfKnown says what to do about a known bug.
@@ -174,15 +175,6 @@ func fixOfKnown(m tally.Bug) string {
 		return remedies.Redsync
 	}
 	return "Your shorter waits make it more likely. " + remedies.Redsync
-}
-
-func seenBefore() func(string) bool {
-	seen := map[string]bool{}
-	return func(text string) bool {
-		was := seen[text]
-		seen[text] = true
-		return was
-	}
 }
 
 // notes lists what else a reader must know to read the table.
@@ -214,11 +206,8 @@ func notes(r *tally.Result) (all []string) {
 	if locks := locksOf(r, tableOf(r).caughtUpByLuck); locks != nil {
 		all = append(all, "With "+plural.List(locks, "and")+", the token counter was reset, and caught up only because it was still low. After longer use, the database could reject every token.")
 	}
-	runs, disturbed := 0, 0
-	for _, row := range r.Rows {
-		runs += row.Runs
-		disturbed += row.Disturbed
-	}
+	runs := lists.Sum(r.Rows, func(row *tally.Row) int { return row.Runs })
+	disturbed := lists.Sum(r.Rows, func(row *tally.Row) int { return row.Disturbed })
 	if disturbed > 0 {
 		all = append(all, fmt.Sprintf("This machine was busy in %d of %d runs, so their outages may look too long.", disturbed, runs))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -47,10 +48,7 @@ func (t table) yearSum() []document.Block {
 		return nil
 	}
 	faults := slices.DeleteFunc(slices.Clone(y.Assumed), func(a annual.Assumption) bool { return a.Rate == 0 || a.Kind() == annual.Pause })
-	var labels []string
-	for _, a := range faults {
-		labels = append(labels, withLength(a))
-	}
+	labels := lists.Map(faults, withLength)
 	each := func(corner string, product func(faults float64, c annual.Cost, length time.Duration) string, total func(annual.Column) string) document.Block {
 		return yearGrid(y.Columns, corner, append(slices.Clip(labels), "sum"), func(row int, col annual.Column) document.Cell {
 			if row == len(faults) {

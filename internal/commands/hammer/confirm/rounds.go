@@ -6,7 +6,6 @@ import (
 	"context"
 	"iter"
 	"runtime"
-	"slices"
 	"time"
 
 	"lockchaos/internal/commands/hammer/search"
@@ -16,6 +15,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/load"
+	"lockchaos/internal/text/lists"
 )
 
 // Rounds knows the runs of a search, and their tries so far.
@@ -27,9 +27,7 @@ type Rounds struct {
 // New takes a plan whose simulation has ended.
 func New(p *search.Plan) *Rounds {
 	t := &Rounds{plan: p}
-	for _, planned := range p.Cells {
-		t.cells = append(t.cells, newCell(planned, p.Guards))
-	}
+	t.cells = lists.Map(p.Cells, func(planned *search.Cell) *cell { return newCell(planned, p.Guards) })
 	if p.World != scenario.Simulation {
 		t.shareWeakGuard()
 	}
@@ -78,10 +76,7 @@ func (t *Rounds) Run(ctx context.Context, batch runner.Batch, begin func(runs in
 
 // Length estimates the time of the first round.
 func Length(p *search.Plan, batch runner.Batch) time.Duration {
-	var runs []*run
-	for _, c := range p.Cells {
-		runs = append(runs, &run{attempt: c.Attempts[0]})
-	}
+	runs := lists.Map(p.Cells, func(c *search.Cell) *run { return &run{attempt: c.Attempts[0]} })
 	return length(runs, batch)
 }
 
@@ -112,7 +107,7 @@ func (t *Rounds) cellsToRun() iter.Seq[*cell] {
 func (t *Rounds) count(done []*results.Assessment) {
 	for c := range t.cellsToRun() {
 		for _, r := range c.runs {
-			c.read(r, slices.DeleteFunc(slices.Clone(done), func(a *results.Assessment) bool { return a.First() != r.key() }))
+			c.read(r, lists.Where(done, func(a *results.Assessment) bool { return a.First() == r.key() }))
 		}
 	}
 	for c := range t.cellsToRun() {

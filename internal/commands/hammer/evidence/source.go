@@ -4,7 +4,6 @@ package evidence
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"lockchaos/checker"
@@ -12,6 +11,7 @@ import (
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/text/lists"
 )
 
 // Source is a judged run.
@@ -57,10 +57,7 @@ func (s *Source) ttl() time.Duration { return s.r.History.Header.TTL }
 
 // scripted returns the scripted trial of a number, or nil.
 func (s *Source) scripted(number int) *fault {
-	if i := slices.IndexFunc(s.faults, func(f *fault) bool { return f.Number == number && f.Scripted != nil }); i >= 0 {
-		return s.faults[i]
-	}
-	return nil
+	return lists.Find(s.faults, func(f *fault) bool { return f.Number == number && f.Scripted != nil })
 }
 
 func (f *fault) band() Band { return Band{f.kind.Name, f.From, f.End()} }

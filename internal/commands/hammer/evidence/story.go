@@ -12,6 +12,7 @@ import (
 	"lockchaos/faults"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -72,12 +73,7 @@ func (s *Source) faultsBetween(from, to time.Duration) []*fault {
 // activeWords names some faults in a sentence without its full stop.
 func activeWords(active []*fault) string {
 	const most = 3
-	var nouns []string
-	for _, f := range active {
-		if noun := nounOf(f.parts[0]); !slices.Contains(nouns, noun) {
-			nouns = append(nouns, noun)
-		}
-	}
+	nouns := lists.Distinct(lists.Map(active, func(f *fault) string { return nounOf(f.parts[0]) }))
 	if len(nouns) > most {
 		nouns = append(nouns[:most], fmt.Sprint(len(nouns)-most, " more"))
 	}
@@ -106,7 +102,7 @@ func nounOf(f *facts.Fault) string {
 		}
 		return fmt.Sprintf("a jump of the wall clock of %s (%s %s, later %s)", f.Targets[0], duration.Seconds(by.Abs()), there, back)
 	case len(f.Targets) == 1:
-		return k.Noun + " (" + strings.Replace(f.Targets[0], ">", " to ", 1) + ")"
+		return labelOf(f)
 	case len(f.Targets) > 1 && !k.Link():
 		return k.Noun + " (" + plural.List(f.Targets, "and") + ")"
 	case len(f.Targets) > 1:

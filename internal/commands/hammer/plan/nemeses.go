@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/cluster/timers"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/protocol/toxic"
+	"lockchaos/internal/text/lists"
 )
 
 // Nemesis draws the targets, moments and lengths of some faults of the catalogue.
@@ -121,11 +122,7 @@ func (d *draft) someOf(names []string) []string {
 	}
 	picked := d.rng.Perm(len(names))[:1+d.rng.IntN(len(names))]
 	slices.Sort(picked)
-	var some []string
-	for _, i := range picked {
-		some = append(some, names[i])
-	}
-	return some
+	return lists.Map(picked, func(i int) string { return names[i] })
 }
 
 // onLinks adds some of the links of the machine. It draws last, so all else is the same for any number of servers.

@@ -11,6 +11,7 @@ import (
 	"lockchaos/faults"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/text/lists"
 )
 
 // This file draws the random faults of a round. nemeses.go writes each of them as faults of a scenario.
@@ -65,7 +66,7 @@ func (x Swarm) Config(round int) Config {
 	m := Config{Length: x.Length, times: x.Times, seed: stream(uint64(x.Seed), x.Series, round).Uint64()}
 	m.OfWorkers = x.some(round, "workers", func(s *Nemesis) bool { return !s.isRare && s.ofWorker != nil })
 	m.OfServers = x.some(round, "servers", func(s *Nemesis) bool { return !s.isRare && s.ofServer != nil })
-	if rare := slices.DeleteFunc(slices.Clone(x.Nemeses), func(s *Nemesis) bool { return !s.isRare }); len(rare) > 0 && round%rareEvery == rareEvery-1 {
+	if rare := lists.Where(x.Nemeses, func(s *Nemesis) bool { return s.isRare }); len(rare) > 0 && round%rareEvery == rareEvery-1 {
 		m.Rare = rare[x.dealt(round/rareEvery, "rare", len(rare))]
 	}
 	t := x.Times
@@ -78,7 +79,7 @@ func (x Swarm) Config(round int) Config {
 
 // some returns the nemesis whose turn it is, and up to two others.
 func (x Swarm) some(round int, of string, fits func(*Nemesis) bool) []*Nemesis {
-	all := slices.DeleteFunc(slices.Clone(x.Nemeses), func(s *Nemesis) bool { return !fits(s) })
+	all := lists.Where(x.Nemeses, fits)
 	if len(all) == 0 {
 		return nil
 	}

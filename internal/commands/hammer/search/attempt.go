@@ -8,6 +8,7 @@ import (
 	"lockchaos/faults"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 	"lockchaos/workloads/workload"
 )
 
@@ -24,12 +25,7 @@ type Attempt struct {
 
 // ScenarioOf returns the scenario that has a guard, or nil.
 func (a *Attempt) ScenarioOf(guard string) *scenario.Scenario {
-	for _, s := range []*scenario.Scenario{a.Scenario, a.withToken} {
-		if s != nil && slices.Contains(s.Guards, guard) {
-			return s
-		}
-	}
-	return nil
+	return lists.Find(lists.NonZero(a.Scenario, a.withToken), func(s *scenario.Scenario) bool { return slices.Contains(s.Guards, guard) })
 }
 
 // stage replaces the attempts of a cell.

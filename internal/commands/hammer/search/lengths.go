@@ -9,6 +9,7 @@ import (
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/deployment"
+	"lockchaos/internal/text/lists"
 )
 
 // This file searches how long a fault lasts.
@@ -64,13 +65,7 @@ func (d *draft) pickLength() { d.pickLengthOf(d.lengths()) }
 
 // pickLengthOf reports whether the fault gets one of the lengths. It must be the last choice of a way.
 func (d *draft) pickLengthOf(lengths []time.Duration) bool {
-	var distinct []time.Duration // in their order: a further timeout must not move the others
-	for _, t := range lengths {
-		if !slices.Contains(distinct, t) {
-			distinct = append(distinct, t)
-		}
-	}
-	length := d.pickTime("the fault ends after %s", distinct)
+	length := d.pickTime("the fault ends after %s", lists.Distinct(lengths)) // in their order: a further timeout must not move the others
 	if length == 0 {
 		return false
 	}
@@ -121,10 +116,7 @@ func (d *draft) pickHeadStart() {
 
 // pickTime returns one of the times, or 0.
 func (d *draft) pickTime(format string, times []time.Duration) time.Duration {
-	var options []string
-	for _, t := range times {
-		options = append(options, fmt.Sprintf(format, t))
-	}
+	options := lists.Map(times, func(t time.Duration) string { return fmt.Sprintf(format, t) })
 	if i := d.way.widen(options); i >= 0 {
 		return times[i]
 	}

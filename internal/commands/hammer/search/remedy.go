@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/remedy"
+	"lockchaos/internal/text/lists"
 )
 
 // This file finds the safeguards that prevent a failure. The search must find no way to break the changed column, and
@@ -58,9 +59,7 @@ func (c *Cell) lacking() (all []remedy.Remedy) {
 
 func (c *Cell) remedyOf(safeguards []remedy.Remedy) *tally.Hardening {
 	r := &tally.Hardening{Safeguards: safeguards, Settings: c.lock.Fitting(remedy.Settings(safeguards)), Answer: checker.Unclear}
-	for _, s := range safeguards {
-		r.Lines = append(r.Lines, s.Title)
-	}
+	r.Lines = lists.Map(safeguards, func(s remedy.Remedy) string { return s.Title })
 	return r
 }
 

@@ -11,6 +11,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/report/stats"
+	"lockchaos/internal/text/lists"
 )
 
 // Guess returns about how long Simulate takes on a quiet machine.
@@ -28,7 +29,7 @@ func (c *Cell) Guess() time.Duration {
 // Simulated returns the cells that the simulation has. The slowest come first, so that all processors end at about the
 // same time.
 func (p *Plan) Simulated() []*Cell {
-	all := slices.DeleteFunc(slices.Clone(p.Cells), func(c *Cell) bool { return !c.isSimulated() })
+	all := lists.Where(p.Cells, (*Cell).isSimulated)
 	slices.SortStableFunc(all, func(a, b *Cell) int { return cmp.Compare(b.Guess(), a.Guess()) })
 	return all
 }

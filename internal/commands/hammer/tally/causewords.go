@@ -43,7 +43,7 @@ func Observed(d diagnosis.Diagnosis) string {
 		return "no server could grant the lock, because " + whyNoServer(d)
 	case diagnosis.DeadConnection:
 		if d.Hung == "" {
-			return fmt.Sprintf("%s of %s failed, but its client kept a dead connection to %s for %s%s", calls(d.Failed), worker, servers, took, lastError(d))
+			return fmt.Sprintf("%s of %s failed, but its client kept a dead connection to %s for %s%s", plural.Count(d.Failed, "call"), worker, servers, took, lastError(d))
 		}
 		return fmt.Sprintf("%s of %s waited %s on a dead connection to %s, and had not returned%s", oneCall(d), worker, took, servers, onLostSentinel(d))
 	case diagnosis.StaleTopology:
@@ -57,9 +57,9 @@ func Observed(d diagnosis.Diagnosis) string {
 		return fmt.Sprintf("a majority had answered (%d servers), but %s waited for %[4]s, so its call took %[3]s", d.Answered, worker, took, servers)
 	case diagnosis.ExpiredSession:
 		if d.Closed {
-			return fmt.Sprintf("the connection of %s had ended, and its client opened no new one for %s, although %s failed%s", worker, took, calls(d.Failed), lastError(d))
+			return fmt.Sprintf("the connection of %s had ended, and its client opened no new one for %s, although %s failed%s", worker, took, plural.Count(d.Failed, "call"), lastError(d))
 		}
-		return fmt.Sprintf("%s kept using an expired session for %s, so %s failed%s", worker, took, calls(d.Failed), lastError(d))
+		return fmt.Sprintf("%s kept using an expired session for %s, so %s failed%s", worker, took, plural.Count(d.Failed, "call"), lastError(d))
 	case diagnosis.Blocked:
 		return onBlocker(d)
 	case diagnosis.Disagreement:
@@ -113,13 +113,6 @@ func onCauses(all []diagnosis.Diagnosis) (words string) {
 	return words
 }
 
-func calls(n int) string {
-	if n == 1 {
-		return "1 call"
-	}
-	return fmt.Sprintf("%d calls", n)
-}
-
 func oneCall(d diagnosis.Diagnosis) string {
 	if strings.HasPrefix(d.Hung, "a") {
 		return "an " + d.Hung
@@ -130,7 +123,7 @@ func oneCall(d diagnosis.Diagnosis) string {
 func whatCallsDid(d diagnosis.Diagnosis) string {
 	switch {
 	case d.Failed > 0:
-		return calls(d.Failed) + " failed"
+		return plural.Count(d.Failed, "call") + " failed"
 	case d.Hung != "":
 		return oneCall(d) + " did not return"
 	}

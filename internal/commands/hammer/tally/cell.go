@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/text/lists"
 )
 
 // This file sums up the trials of one kind of fault.
@@ -52,24 +53,13 @@ func (c *Counts) addTrials(more Trials) (keep bool) {
 	return c.Trials[i].Run == more.Run
 }
 
-// isWorse compares the number that a cell shows first.
-func (t *Trials) isWorse(other Trials) bool {
-	return t.Longest > other.Longest
-}
-
 // WorstTrials returns the entry that gives a cell its number. The cell must not be empty.
 func (c Cell) WorstTrials() Trials {
-	worst := c[0]
-	for _, t := range c {
-		if t.isWorse(worst) {
-			worst = t
-		}
-	}
-	return worst
+	return slices.MaxFunc(c, func(a, b Trials) int { return cmp.Compare(a.Longest, b.Longest) })
 }
 
 func (t *Trials) add(more Trials) {
-	if more.Outcome != trial.Broke && more.isWorse(*t) { // an incident is the evidence of a trial that broke
+	if more.Outcome != trial.Broke && more.Longest > t.Longest { // an incident is the evidence of a trial that broke
 		t.Run, t.Exhibit = more.Run, more.Exhibit
 		t.Causes = withCauses(more.Causes, t.Causes) // their numbers then fit the exhibit
 	}
@@ -159,20 +149,12 @@ func (c Cell) Deciding(o trial.Outcome) Cell {
 
 // WorstWork is like Worst for the work alone.
 func (c Cell) WorstWork() trial.Outcome {
-	for _, o := range WorstFirst {
-		if len(c.WithWork(o)) > 0 {
-			return o
-		}
-	}
-	return trial.Untested
+	return cmp.Or(lists.Find(WorstFirst, func(o trial.Outcome) bool { return len(c.WithWork(o)) > 0 }), trial.Untested)
 }
 
 // Trials returns all trials of a lock.
-func (l *Lock) Trials() (all Cell) {
-	for _, row := range l.Rows {
-		all = append(all, row.Trials...)
-	}
-	return all
+func (l *Lock) Trials() Cell {
+	return lists.FlatMap(l.Rows, func(row *Row) Cell { return row.Trials })
 }
 
 // Cell returns the trials of a kind that describe the lock. A stuck fence hides what the lock did to the work, and has
@@ -203,9 +185,7 @@ func (c *Counts) IsStuck() bool {
 
 // Untested returns the kinds of which no trial gives evidence about a lock.
 func (r *Result) Untested(l *Lock) []*catalogue.Fault {
-	return slices.DeleteFunc(r.Kinds(), func(k *catalogue.Fault) bool {
-		return !l.Applies(k) || !l.isUntested(k)
-	})
+	return lists.Where(r.KindsOn(l), l.isUntested)
 }
 
 // isUntested is false for a variant whose row already has two holders, because no trial of it could make that worse.

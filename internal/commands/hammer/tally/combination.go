@@ -5,13 +5,14 @@ import (
 
 	"lockchaos/checker/trial"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/text/lists"
 )
 
 // This file compares a combination of faults with its parts.
 
 // Moments returns the kinds that count in the row of a kind, itself first.
 func (r *Result) Moments(l *Lock, k *catalogue.Fault) []*catalogue.Fault {
-	worse := slices.DeleteFunc(r.Kinds(), func(m *catalogue.Fault) bool { return m.Of != k || !m.SharesRow() || !l.Applies(m) })
+	worse := lists.Where(r.KindsOn(l), func(m *catalogue.Fault) bool { return m.Of == k && m.SharesRow() })
 	return append([]*catalogue.Fault{k}, worse...)
 }
 
@@ -46,15 +47,14 @@ func (r *Result) Reservations(l *Lock, k *catalogue.Fault) (x Reservations) {
 		return x
 	}
 	x.HadPartialViolation = slices.ContainsFunc(r.Moments(l, k), func(m *catalogue.Fault) bool { return l.Incidents(m.Name) > 0 })
-	kinds := r.Kinds()
-	isPlanned := func(f *catalogue.Fault) bool { return slices.Contains(kinds, f) && l.Applies(f) }
+	planned := r.KindsOn(l)
 	for _, part := range k.Controls() {
 		switch alone := l.Cell(part); {
 		case alone.Worst() == trial.Broke || len(alone.LockLost()) > 0:
 			x.Masked = append(x.Masked, part)
 		case k.Has(part) && alone.Worst() == trial.Untested:
 			x.Unchecked = append(x.Unchecked, part)
-		case !k.Has(part) && isPlanned(part) && !isPlanned(k.With(part)):
+		case !k.Has(part) && slices.Contains(planned, part) && !slices.Contains(planned, k.With(part)):
 			x.Uncombined = append(x.Uncombined, part)
 		}
 	}

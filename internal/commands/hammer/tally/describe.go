@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/program"
 )
 
@@ -57,11 +58,7 @@ func (r *Result) Describe() *results.Result {
 		if l.Group != nil {
 			sentences = append(sentences, fmt.Sprintf("With %s, your servers fail over %s.", l.Name, l.Group.Condition()))
 		}
-		for _, e := range l.Rows[0].Evidence {
-			if e.File != "" {
-				d.Files = append(d.Files, e.File)
-			}
-		}
+		d.Files = append(d.Files, l.Files()...)
 		for _, m := range l.Bugs() {
 			check := results.Check{Lock: l.Series, Name: l.Series + ": " + m.Name, Status: results.Known, Words: m.Words, Run: m.Run, Incident: m.Name}
 			check.Run = cmp.Or(l.Evidence(m.Name).Run, m.Run)
@@ -69,9 +66,7 @@ func (r *Result) Describe() *results.Result {
 			if m.Known != "" {
 				check.Words = "known as " + m.KnownName() + ": " + m.Words
 			}
-			for _, row := range l.Rows {
-				check.Runs += row.Runs
-			}
+			check.Runs = lists.Sum(l.Rows, func(row *Row) int { return row.Runs })
 			if !r.Accepts(m) {
 				check.Status, d.ExitCode = results.Failed, results.ExitUnexpected
 				sentences = append(sentences, fmt.Sprintf("Bug in %s: %s.", l.Name, m.Title()))
@@ -157,10 +152,7 @@ func (r *Result) settings() (all []results.Check) {
 		add("rate", r.Staging.Rate)
 	}
 	for _, l := range r.Locks() {
-		var guards []string
-		for _, row := range l.Rows {
-			guards = append(guards, row.Guard)
-		}
+		guards := lists.Map(l.Rows, func(row *Row) string { return row.Guard })
 		add("guard of "+l.Series, strings.Join(guards, ","))
 		if l.Settings != nil { // the name may have the version of a library. Saved shards have this text
 			add("locks "+l.Series, strings.ReplaceAll(strings.Join(l.Settings, " "), l.Name, "it"))
@@ -207,10 +199,7 @@ func (r *Result) workChecksOf(l *Lock) (all []results.Check) {
 		}
 	}
 	hasFailed := slices.ContainsFunc(l.Rows, func(row *Row) bool { p, _ := row.Failure(); return p != nil })
-	for _, k := range r.Kinds() {
-		if !l.Applies(k) {
-			continue
-		}
+	for _, k := range r.KindsOn(l) {
 		cell := l.Cell(k)
 		if l.isUntested(k) && !hasFailed {
 			all = append(all, results.Check{Lock: l.Series, Name: l.Series + ": " + k.Name + " is tested", Status: results.Unanswered, Words: cell.Explain()})
@@ -242,10 +231,8 @@ func (l *Lock) wasBusy() bool {
 
 // cellsOf has what each staged fault did to the work. The rates say whether it broke the lock.
 func (r *Result) cellsOf(l *Lock) (all []results.Check) {
-	for _, k := range r.Kinds() {
-		if l.Applies(k) {
-			all = append(all, results.Check{Lock: l.Series, Name: l.Series + ": " + k.Name + ", work", Words: string(l.Cell(k).WorstWork())})
-		}
+	for _, k := range r.KindsOn(l) {
+		all = append(all, results.Check{Lock: l.Series, Name: l.Series + ": " + k.Name + ", work", Words: string(l.Cell(k).WorstWork())})
 	}
 	return all
 }

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/report/stats"
+	"lockchaos/internal/text/lists"
 )
 
 // Lock is one column of the answer. Its runs with each guard all count.
@@ -19,12 +20,8 @@ type Lock struct {
 
 // Locks returns the locks in the order of the rows.
 func (r *Result) Locks() (all []*Lock) {
-	for _, row := range r.Rows {
-		i := slices.IndexFunc(all, func(l *Lock) bool { return l.Name == row.Lock })
-		if i < 0 {
-			i, all = len(all), append(all, &Lock{Name: row.Lock, Series: row.Series, Setup: row.Setup})
-		}
-		all[i].Rows = append(all[i].Rows, row)
+	for _, g := range lists.GroupBy(r.Rows, func(row *Row) string { return row.Lock }) {
+		all = append(all, &Lock{Name: g.Key, Series: g.Items[0].Series, Setup: g.Items[0].Setup, Rows: g.Items})
 	}
 	return all
 }
@@ -41,6 +38,9 @@ func (r *Result) Kinds() []*catalogue.Fault {
 	}
 	return catalogue.InOrder(names)
 }
+
+// KindsOn returns those of Kinds that apply to a lock.
+func (r *Result) KindsOn(l *Lock) []*catalogue.Fault { return lists.Where(r.Kinds(), l.Applies) }
 
 // Applies reports whether the lock has the parts that a kind of fault hits.
 func (l *Lock) Applies(k *catalogue.Fault) bool { return !slices.Contains(l.NotApplicable, k.Name) }
@@ -73,11 +73,8 @@ func (l *Lock) UndisturbedRate(k *catalogue.Fault) stats.Rate {
 }
 
 // Incidents returns the number of incidents of a kind.
-func (l *Lock) Incidents(kind string) (n int) {
-	for _, row := range l.Rows {
-		n += row.Incidents[kind].N
-	}
-	return n
+func (l *Lock) Incidents(kind string) int {
+	return lists.Sum(l.Rows, func(row *Row) int { return row.Incidents[kind].N })
 }
 
 // Example returns an incident of a kind from the first row that has one, or nil.
@@ -140,10 +137,9 @@ func (l *Lock) HasRun() bool {
 	return slices.ContainsFunc(l.Rows, func(row *Row) bool { return row.Runs > 0 })
 }
 
-// Lock returns the lock of a name. The result must have it.
+// Lock returns the lock of a name, or nil.
 func (r *Result) Lock(name string) *Lock {
-	all := r.Locks()
-	return all[slices.IndexFunc(all, func(l *Lock) bool { return l.Name == name })]
+	return lists.Find(r.Locks(), func(l *Lock) bool { return l.Name == name })
 }
 
 // IsSound reports whether the runs of a lock show what faults do to it, and not what is wrong with it or with the test.

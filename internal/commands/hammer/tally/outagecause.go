@@ -1,10 +1,12 @@
 package tally
 
 import (
+	"cmp"
 	"slices"
 
 	"lockchaos/checker/diagnosis"
 	"lockchaos/internal/engine/deployment"
+	"lockchaos/internal/text/lists"
 )
 
 // This file sums up the causes of outages, and finds the setting of a client against each.
@@ -21,12 +23,7 @@ func withCauses(all, more []diagnosis.Diagnosis) []diagnosis.Diagnosis {
 
 // SeenClient returns the name that the Redis client of a lock has announced, or "".
 func (l *Lock) SeenClient() string {
-	for _, row := range l.Rows {
-		if row.SeenClient != "" {
-			return row.SeenClient
-		}
-	}
-	return ""
+	return cmp.Or(lists.Map(l.Rows, func(row *Row) string { return row.SeenClient })...)
 }
 
 // SettingAgainst returns the tested setting of the lock's client against a cause, or nil.

@@ -11,7 +11,9 @@ import (
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/commands/hammer/plan"
+	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/lists"
 )
 
 // This file sums up the runs with random faults.
@@ -168,16 +170,8 @@ func (c *Counts) EvidenceOf(kind string) *Evidence {
 
 // FirstEvidence returns the evidence of each bug and of each cause, from the first row that has one.
 func (l *Lock) FirstEvidence() (all []*Evidence) {
-	var kinds []string
-	for _, m := range l.Bugs() {
-		kinds = append(kinds, m.Name)
-	}
-	for _, k := range Causes() {
-		if !slices.Contains(kinds, k.Name) { // foreign-release is both
-			kinds = append(kinds, k.Name)
-		}
-	}
-	for _, kind := range kinds {
+	bugs := lists.Map(l.Bugs(), func(m Bug) string { return m.Name })
+	for _, kind := range lists.Distinct(append(bugs, catalogue.Names(Causes())...)) { // foreign-release is both
 		if i := slices.IndexFunc(l.Rows, func(row *Row) bool { return row.EvidenceOf(kind) != nil }); i >= 0 {
 			all = append(all, l.Rows[i].EvidenceOf(kind))
 		}
@@ -187,11 +181,12 @@ func (l *Lock) FirstEvidence() (all []*Evidence) {
 
 // Evidence returns the saved evidence of a kind, or an empty one.
 func (l *Lock) Evidence(kind string) *Evidence {
-	all := l.Rows[0].Evidence
-	if i := slices.IndexFunc(all, func(e *Evidence) bool { return e.Kind == kind }); i >= 0 {
-		return all[i]
-	}
-	return new(Evidence)
+	return cmp.Or(lists.Find(l.Rows[0].Evidence, func(e *Evidence) bool { return e.Kind == kind }), new(Evidence))
+}
+
+// Files returns the failure file of each cause and of each bug that has one.
+func (l *Lock) Files() []string {
+	return lists.NonZero(lists.Map(l.Rows[0].Evidence, func(e *Evidence) string { return e.File })...)
 }
 
 // randomRates has the share of the undisturbed runs with each cause, with any cause, with a long outage, and with a stuck fence.

@@ -70,12 +70,10 @@ func (r *Result) Recounted(isWhole bool) error {
 // the client follows that of its lock.
 func (r *Result) Decide() error {
 	var l *Lock
-	locks, isInconclusive := r.Locks(), r.IsInconclusive()
+	isInconclusive := r.IsInconclusive()
 	for i := range r.Year.Columns {
 		col := &r.Year.Columns[i]
-		if n := slices.IndexFunc(locks, func(l *Lock) bool { return l.Name == col.Name }); n >= 0 {
-			l = locks[n]
-		}
+		l = cmp.Or(r.Lock(col.Name), l)
 		if l == nil {
 			continue
 		}

@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/lists"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
 )
@@ -297,12 +298,16 @@ type Problem struct {
 	Run   string `json:"run,omitempty"`
 }
 
-// FormOf returns the guard of a row.
-func (r *Result) FormOf(row *Row) workload.Form {
-	w, _ := workloads.Find(r.Settings.Workload) // a later release may have saved one that this one lacks
-	form, _ := w.Form(row.Guard)
+// GuardOf returns the guard of a workload, both by name. A later release may have saved one that this one lacks, which
+// gives the zero value.
+func GuardOf(work, guard string) workload.Form {
+	w, _ := workloads.Find(work)
+	form, _ := w.Form(guard)
 	return form
 }
+
+// FormOf returns the guard of a row.
+func (r *Result) FormOf(row *Row) workload.Form { return GuardOf(r.Settings.Workload, row.Guard) }
 
 // ChecksTokens reports whether the guard of a row is a fence.
 func (r *Result) ChecksTokens(row *Row) bool { return r.FormOf(row).Relies == workload.Tokens }
@@ -327,11 +332,7 @@ func (r *Result) FirstIncident() (*Row, *Incident) {
 // Copy returns a result whose rows have their own numbers. They share their maps and lists.
 func (r *Result) Copy() Result {
 	c := *r
-	c.Rows = nil
-	for _, row := range r.Rows {
-		own := *row
-		c.Rows = append(c.Rows, &own)
-	}
+	c.Rows = lists.Map(r.Rows, func(row *Row) *Row { return new(*row) })
 	return c
 }
 

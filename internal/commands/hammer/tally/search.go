@@ -15,6 +15,7 @@ import (
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/report/page"
+	"lockchaos/internal/text/lists"
 )
 
 // This file counts the search of a lock together with its scripted trials.
@@ -42,10 +43,7 @@ func (s *Search) Has(fits func(*WorstCase) bool) bool { return slices.ContainsFu
 
 // Case returns that of the first of some faults for which the lock has a target, or nil.
 func (s *Search) Case(of ...*catalogue.Fault) *WorstCase {
-	if i := slices.IndexFunc(s.Cases, func(c *WorstCase) bool { return slices.Contains(of, c.Fault) && c.HasTarget() }); i >= 0 {
-		return s.Cases[i]
-	}
-	return nil
+	return lists.Find(s.Cases, func(c *WorstCase) bool { return slices.Contains(of, c.Fault) && c.HasTarget() })
 }
 
 // Remedies returns the safeguards that runs have proved, the cheapest first.
@@ -80,12 +78,8 @@ func (c Cell) IsMeasured() bool { return c.WorstWork() != trial.Untested }
 // Death returns the fault in which a server of a searched lock dies, or nil if no trial has measured one. It prefers that
 // with client settings: a client that stays with the dead server would hide the downtime that a remedy adds.
 func (l *Lock) Death() *catalogue.Fault {
-	for _, k := range []*catalogue.Fault{catalogue.CrashWithSettings, catalogue.Crash, catalogue.Dropped} {
-		if l.Scripted(k).IsMeasured() {
-			return k
-		}
-	}
-	return nil
+	deaths := []*catalogue.Fault{catalogue.CrashWithSettings, catalogue.Crash, catalogue.Dropped}
+	return lists.Find(deaths, func(k *catalogue.Fault) bool { return l.Scripted(k).IsMeasured() })
 }
 
 // LongerLease returns the lease of the scripted trials of a fault if it exceeds the user's, or else 0.

@@ -3,11 +3,11 @@ package tally
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"lockchaos/checker/trial"
 	"lockchaos/internal/engine/deployment"
+	"lockchaos/internal/text/lists"
 )
 
 // This file sums up the times in which single workers had no service.
@@ -32,7 +32,7 @@ type Service struct {
 
 // Stranded returns the workers of Each that never came back.
 func (s *Service) Stranded() []trial.Absence {
-	return slices.DeleteFunc(slices.Clone(s.Each), func(a trial.Absence) bool { return !a.Never })
+	return lists.Where(s.Each, func(a trial.Absence) bool { return a.Never })
 }
 
 // with returns the sum of both. Either may be nil.

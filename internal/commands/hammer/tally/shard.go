@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/lists"
 )
 
 // This file adds up the shards of a call with random faults.
@@ -52,11 +53,7 @@ func (r *Result) WithoutCounts() *Result {
 // AddShard adds the next shard. It returns those of its runs to which only now a row refers.
 func (r *Result) AddShard(part *Result) (runs []string) {
 	r.Rounds += part.Rounds
-	for _, skip := range part.Skipped { // its machine may lack a kind of fault
-		if !slices.Contains(r.Skipped, skip) {
-			r.Skipped = append(r.Skipped, skip)
-		}
-	}
+	r.Skipped = lists.Distinct(slices.Concat(r.Skipped, part.Skipped)) // its machine may lack a kind of fault
 	for i, row := range r.Rows {
 		earlier, counts := row.savedRuns(), part.Rows[i].Counts
 		row.Counts.Add(&counts)

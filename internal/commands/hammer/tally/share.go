@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/text/lists"
 )
 
 // This file chooses the violation that goes into a failure file.
@@ -14,11 +15,9 @@ func (x Incident) HasFile() bool { return x.Kind != NoFault.Name && x.Kind != Un
 
 // Violations returns the kept incidents that can be saved as a failure file, the most telling first: an injected fault
 // caused it, it damaged the data, and Porcupine confirms that two leases were valid.
-func (r *Result) Violations() (all []Incident) {
-	for _, row := range r.Rows {
-		all = append(all, row.Examples...)
-	}
-	all = slices.DeleteFunc(all, func(x Incident) bool { return !x.HasFile() })
+func (r *Result) Violations() []Incident {
+	all := lists.FlatMap(r.Rows, func(row *Row) []Incident { return row.Examples })
+	all = lists.Where(all, Incident.HasFile)
 	rank := func(x Incident) []int {
 		points := map[bool]int{true: 1}
 		isUnplanned := slices.ContainsFunc(Unplanned(), func(k *catalogue.Fault) bool { return k.Name == x.Kind })

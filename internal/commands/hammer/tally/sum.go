@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/commands/hammer/evidence"
+	"lockchaos/internal/text/lists"
 )
 
 // maxExamples is the most incidents of one kind that a row keeps, besides its first loss of that kind.
@@ -72,13 +73,7 @@ func (c *Counts) makeMaps() {
 
 // wants reports whether an incident belongs into the examples.
 func (c *Counts) wants(x Incident) bool {
-	n := 0
-	for _, old := range c.Examples {
-		if old.Kind == x.Kind {
-			n++
-		}
-	}
-	return n < maxExamples || c.isNews(x)
+	return len(lists.Where(c.Examples, func(old Incident) bool { return old.Kind == x.Kind })) < maxExamples || c.isNews(x)
 }
 
 // isNews reports whether an incident is the first of its kind, or the first of its kind with a loss.

@@ -2,12 +2,12 @@ package tally
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/text/lists"
 )
 
 // This file counts the scripted trials of a verdict.
@@ -134,10 +134,7 @@ func (c *Counts) countFault(kind string, s *trial.Scripted) {
 
 // trialNumbered returns a trial of the verdict, or an empty one.
 func (c *counter) trialNumbered(number int) trial.Trial {
-	if i := slices.IndexFunc(c.Verdict.Trials, func(t trial.Trial) bool { return t.Number == number }); i >= 0 {
-		return c.Verdict.Trials[i]
-	}
-	return trial.Trial{}
+	return lists.Find(c.Verdict.Trials, func(t trial.Trial) bool { return t.Number == number })
 }
 
 // kindOf returns the row of a trial of the verdict.

@@ -1,6 +1,7 @@
 package tally
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/redact"
 )
 
@@ -59,12 +61,8 @@ func KindNamed(name string) *catalogue.Fault {
 	if k := plan.Find(name); k != nil {
 		return k
 	}
-	for _, k := range slices.Concat(Unplanned(), Causes(), []*catalogue.Fault{Failover}) {
-		if k.Name == name {
-			return k
-		}
-	}
-	return &catalogue.Fault{Name: name, Title: name, Noun: name}
+	others := slices.Concat(Unplanned(), Causes(), []*catalogue.Fault{Failover})
+	return cmp.Or(lists.Find(others, func(k *catalogue.Fault) bool { return k.Name == name }), &catalogue.Fault{Name: name, Title: name, Noun: name})
 }
 
 // violation has the checker's incidents of one trial or of one unplanned failover, or else one incident. Its Incident is

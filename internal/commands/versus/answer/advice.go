@@ -6,6 +6,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/remedy"
+	"lockchaos/internal/text/lists"
 )
 
 // advice says how to protect the data. It is "" if no lock has failed, as after an early interrupt. It ranks no lock:
@@ -19,7 +20,7 @@ func advice(t *export.File) string {
 
 // conclusion has the advice, after the condition of each recovery time if the user's servers differ from ours.
 func conclusion(t *export.File) []string {
-	return append(byLock(t.Locks, func(l *export.Lock) string { return l.Group().Warning() }), sentences(advice(t))...)
+	return append(byLock(t.Locks, func(l *export.Lock) string { return l.Group().Warning() }), lists.NonZero(advice(t))...)
 }
 
 func hasFailed(l *export.Lock) bool { return l.Has((*tally.WorstCase).Failed) }
@@ -28,7 +29,7 @@ func failsPlainly(c *tally.WorstCase) bool { return c != nil && c.Failed() && c.
 
 func dangerAdvice(t *export.File) string {
 	const start = "If a violation of mutual exclusion would damage your data, "
-	if failed := where(t.Locks, hasFailed); len(failed) < len(t.Locks) {
+	if failed := lists.Where(t.Locks, hasFailed); len(failed) < len(t.Locks) {
 		return start + "do not rely on a lock: " + labels(failed) + " failed here."
 	}
 	for _, c := range t.Locks[0].PlainestFirst() {

@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/versus/export"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -29,57 +30,21 @@ func cases(t *export.File) (all []*tally.WorstCase) {
 	return all
 }
 
-// sentences leaves out the empty ones.
-func sentences(all ...string) []string { return where(all, func(s string) bool { return s != "" }) }
-
-// where returns the items that fit, or nil.
-func where[T any](all []T, fits func(T) bool) (some []T) {
-	for _, x := range all {
-		if fits(x) {
-			some = append(some, x)
-		}
-	}
-	return some
-}
-
-// each returns a text for each item.
-func each[T any](all []T, text func(T) string) (texts []string) {
-	for _, x := range all {
-		texts = append(texts, text(x))
-	}
-	return texts
-}
-
-// group has the items with the same text.
-type group[T any] struct {
-	text  string
-	items []T
-}
-
-// grouped keeps the order of the items, and leaves out those with the text "".
-func grouped[T any](all []T, text func(T) string) (groups []group[T]) {
-	for _, x := range all {
-		s := text(x)
-		switch i := slices.IndexFunc(groups, func(g group[T]) bool { return g.text == s }); {
-		case i >= 0:
-			groups[i].items = append(groups[i].items, x)
-		case s != "":
-			groups = append(groups, group[T]{s, []T{x}})
-		}
-	}
-	return groups
-}
-
 func labels(locks []*export.Lock) string {
-	return plural.List(each(locks, (*export.Lock).Label), "and")
+	return plural.List(lists.Map(locks, (*export.Lock).Label), "and")
 }
 
 // byLock gives each lock a text, and joins the locks with the same one.
-func byLock(locks []*export.Lock, text func(*export.Lock) string) []string {
-	return each(grouped(locks, text), func(g group[*export.Lock]) string { return labels(g.items) + ": " + g.text })
+func byLock(locks []*export.Lock, text func(*export.Lock) string) (all []string) {
+	for _, g := range lists.GroupBy(locks, text) {
+		if g.Key != "" {
+			all = append(all, labels(g.Items)+": "+g.Key)
+		}
+	}
+	return all
 }
 
 // rowName names the row of a cell in a sentence.
 func rowName(c *tally.WorstCase) string { return `"` + c.Fault.Title + `"` }
 
-func rowNames(cells []*tally.WorstCase) string { return plural.List(each(cells, rowName), "and") }
+func rowNames(cells []*tally.WorstCase) string { return plural.List(lists.Map(cells, rowName), "and") }

@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -33,7 +34,7 @@ func heading(t *export.File) string {
 }
 
 func title(t *export.File) string {
-	heads := each(grouped(t.Locks, head), func(g group[*export.Lock]) string { return g.text })
+	heads := lists.Distinct(lists.NonZero(lists.Map(t.Locks, head)...))
 	return "The worst case for " + plural.List(heads, "and")
 }
 
@@ -42,10 +43,10 @@ func head(l *export.Lock) string { return cmp.Or(l.Head, l.Name) }
 // setups says what a reader must know to compare the columns: their servers and safeguards, and the user's settings.
 func setups(t *export.File) []string {
 	all := byLock(t.Locks, func(l *export.Lock) string {
-		servers := strings.Join(sentences(l.Topology, l.Client), ", through ")
-		return strings.Join(sentences(servers, safeguards(l)), "; ")
+		servers := strings.Join(lists.NonZero(l.Topology, l.Client), ", through ")
+		return strings.Join(lists.NonZero(servers, safeguards(l)), "; ")
 	})
-	return append(all, settingsTaken(where(t.Locks, (*export.Lock).IsUsers))...)
+	return append(all, settingsTaken(lists.Where(t.Locks, (*export.Lock).IsUsers))...)
 }
 
 // safeguards sums up the settings of one of our own columns.
@@ -62,21 +63,18 @@ func safeguards(l *export.Lock) string {
 }
 
 // settingsTaken names the settings of a user's Redis, and each other one that is no default of Redis or of the client.
-func settingsTaken(locks []*export.Lock) (all []string) {
-	for _, l := range locks {
-		all = append(all, l.SettingsTaken()...)
-	}
-	return all
+func settingsTaken(locks []*export.Lock) []string {
+	return lists.FlatMap(locks, (*export.Lock).SettingsTaken)
 }
 
 // ourSettings is settingsTaken for the columns that setups only sums up.
 func ourSettings(t *export.File) []string {
-	return settingsTaken(where(t.Locks, func(l *export.Lock) bool { return !l.IsUsers() }))
+	return settingsTaken(lists.Where(t.Locks, func(l *export.Lock) bool { return !l.IsUsers() }))
 }
 
 // warnings returns the limits that even the short answer must name.
 func warnings(t *export.File) []string {
-	all := append(sentences(t.WhySimulated), t.Caveats...)
+	all := append(lists.NonZero(t.WhySimulated), t.Caveats...)
 	if t.WhyNoOutages != "" {
 		all = append(all, "No downtime was measured, because hammer refuses "+t.WhyNoOutages+".")
 	}

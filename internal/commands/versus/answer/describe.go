@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/lists"
 )
 
 // Describe returns the comparison in the shape of all results. It has a check for each cell, and for each guard
@@ -21,10 +22,7 @@ func Describe(t *export.File) *results.Result {
 		Kind: results.KindVersus, World: t.World, Started: t.Started, Complete: true, Page: export.Suite + ".html",
 		Decision: strings.Join(conclusion(t), " "), Method: t.Method,
 	}
-	var columns []*deployment.Deployment
-	for _, l := range t.Locks {
-		columns = append(columns, &l.Deployment)
-	}
+	columns := lists.Map(t.Locks, func(l *export.Lock) *deployment.Deployment { return &l.Deployment })
 	var names []string
 	for _, l := range t.Locks {
 		name := l.LastingLabel(columns)

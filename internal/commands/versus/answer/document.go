@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/versions"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -35,26 +36,23 @@ func documentOf(t *export.File, dir string) document.Document {
 		Before: blocks{document.Paragraph{Text: heading(t)}, list("Note", warnings(t)...)},
 		After:  slices.Concat(blocks{list("The columns", setups(t)...)}, gaps(t), t.FurtherTables(columns(t)), document.Paragraphs(document.Key, conclusion(t)...), steps(t)),
 		Appendix: blocks{
-			folded(document.Full, interventionsTitle, list("", t.Interventions...)),
-			folded(document.Full, "Settings and limits", list("", slices.Concat(ourSettings(t), t.Notes)...)),
+			folded(interventionsTitle, list("", t.Interventions...)),
+			folded("Settings and limits", list("", slices.Concat(ourSettings(t), t.Notes)...)),
 			document.Details{From: document.Comment, Blocks: blocks{document.Paragraph{Text: versions.Of(t.Machine, t.Started)}, document.Code{Label: "repeat", Text: t.Command}}},
 		},
 	}, dir)
 }
 
-func columns(t *export.File) (all []document.Column) {
-	for _, l := range t.Locks {
-		all = append(all, document.Column{Name: head(l), Variant: l.Variant})
-	}
-	return all
+func columns(t *export.File) []document.Column {
+	return lists.Map(t.Locks, func(l *export.Lock) document.Column { return document.Column{Name: head(l), Variant: l.Variant} })
 }
 
 func list(title string, texts ...string) document.List {
 	return document.List{Title: title, Items: document.Items(texts...)}
 }
 
-func folded(from document.Depth, summary string, content ...document.Block) document.Details {
-	return document.Details{From: from, Summary: summary, IsFolded: true, Blocks: content}
+func folded(summary string, content ...document.Block) document.Details {
+	return document.Details{From: document.Full, Summary: summary, IsFolded: true, Blocks: content}
 }
 
 func gaps(t *export.File) (all blocks) {

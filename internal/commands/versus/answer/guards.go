@@ -9,9 +9,9 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/workloads"
-	"lockchaos/workloads/workload"
 )
 
 // This file has the lines of the table on the guards.
@@ -20,11 +20,7 @@ import (
 type further struct{ *export.File }
 
 func (t further) line(label string, of func(*export.Lock) table.Entry) table.Line {
-	line := table.Line{Depth: 1, Label: label}
-	for _, l := range t.Locks {
-		line.Cells = append(line.Cells, of(l))
-	}
-	return line
+	return table.Line{Depth: 1, Label: label, Cells: lists.Map(t.Locks, of)}
 }
 
 func noted(e table.Entry, note string) table.Entry {
@@ -47,7 +43,7 @@ func (t further) guards() []table.Line {
 		all[0].Label = "Updates lost in these cases"
 	}
 	for _, g := range byStrength(t.Guards) {
-		noun := cmp.Or(formOf(t.File, g).ShortNoun, guardName(t.File, g))
+		noun := cmp.Or(tally.GuardOf(t.Settings.Workload, g.Name).ShortNoun, guardName(t.File, g))
 		all = append(all, t.line("with "+noun, func(l *export.Lock) table.Entry { return t.damage(l, g) }))
 	}
 	return all
@@ -63,10 +59,8 @@ func (t further) damage(l *export.Lock, g tally.Guard) table.Entry {
 	case tally.NotNeeded:
 		return table.NotApplicable
 	case tally.DataWrong:
-		sum, runs := 0, where(l.Cases, func(c *tally.WorstCase) bool { _, ran := c.Data[g.Name]; return c.Failed() && ran })
-		for _, c := range runs {
-			sum += c.Data[g.Name].Damage
-		}
+		runs := lists.Where(l.Cases, func(c *tally.WorstCase) bool { _, ran := c.Data[g.Name]; return c.Failed() && ran })
+		sum := lists.Sum(runs, func(c *tally.WorstCase) int { return c.Data[g.Name].Damage })
 		return table.Entry{Text: fmt.Sprintf("%d in %s", sum, plural.Count(len(runs), "run")), Tone: document.Bad}
 	case tally.RightIfTried:
 		cell = noted(cell, "Some faults were not tested with this guard.")
@@ -79,11 +73,6 @@ func (t further) damage(l *export.Lock, g tally.Guard) table.Entry {
 }
 
 // guardName prefers the name that the workload has today, such as "a unique key for the order".
-func guardName(t *export.File, g tally.Guard) string { return cmp.Or(formOf(t, g).Noun, g.Words) }
-
-// formOf returns the zero value for an unknown workload or guard.
-func formOf(t *export.File, g tally.Guard) workload.Form {
-	w, _ := workloads.Find(t.Settings.Workload)
-	f, _ := w.Form(g.Name)
-	return f
+func guardName(t *export.File, g tally.Guard) string {
+	return cmp.Or(tally.GuardOf(t.Settings.Workload, g.Name).Noun, g.Words)
 }

@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // This file has the limits of the table. It needs columns that have just run.
@@ -21,7 +22,7 @@ type note struct {
 
 func notesOn(t *export.File, notes []note) (all []string) {
 	for _, n := range notes {
-		if locks := where(t.Locks, n.concerns); locks != nil {
+		if locks := lists.Where(t.Locks, n.concerns); locks != nil {
 			all = append(all, labels(locks)+": "+n.text)
 		}
 	}

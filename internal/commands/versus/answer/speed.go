@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/commands/versus/export"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // figure is one number of a loop.
@@ -28,10 +29,7 @@ var (
 // in returns the figure of a loop with the digits on which all turns agree, but at most two. If they agree on none,
 // it returns their range.
 func (f figure) in(turns [][]runner.Loop, loop int) string {
-	var values []float64
-	for _, turn := range turns {
-		values = append(values, f.of(turn[loop]))
-	}
+	values := lists.Map(turns, func(turn []runner.Loop) float64 { return f.of(turn[loop]) })
 	least, most := slices.Min(values), slices.Max(values)
 	for _, digits := range []int{2, 1} {
 		if text := rounded(least, digits); text == rounded(most, digits) {

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
 )
@@ -28,9 +29,9 @@ func steps(t *export.File) (all blocks) {
 		case l.IsUsers() && l.Has(func(c *tally.WorstCase) bool { return c.Remedy != nil }):
 			all = append(all, document.Details{Summary: "Steps for " + l.Label(), Blocks: stepsOf(t, l)})
 		case remedies != nil && t.NoSteps == "":
-			titles := each(remedies, func(r remedy.Remedy) string { return r.Title })
+			titles := lists.Map(remedies, func(r remedy.Remedy) string { return r.Title })
 			all = append(all, list("The runs confirmed these fixes for "+l.Label()+". The page and -v have their steps:", titles...))
-			all = append(all, folded(document.Full, "Steps for "+l.Label(), stepsOf(t, l)...))
+			all = append(all, folded("Steps for "+l.Label(), stepsOf(t, l)...))
 		case l.CanHarden() && !l.Hardened && !l.IsUsers() && hasFailed(l) && !hasHardenedTwin(t, l):
 			plain = append(plain, l)
 		}
@@ -113,9 +114,9 @@ func call(t *export.File, lock string) string {
 
 // ownTimes answers for the user's own TTL.
 func ownTimes(t *export.File, l *export.Lock) string {
-	other := len(where(l.Cases, (*tally.WorstCase).FailedAtOtherTimes))
-	own := len(where(l.Cases, (*tally.WorstCase).Failed)) - other
-	tried := where(l.Cases, func(c *tally.WorstCase) bool { return c.Skip == nil })
+	other := len(lists.Where(l.Cases, (*tally.WorstCase).FailedAtOtherTimes))
+	own := len(lists.Where(l.Cases, (*tally.WorstCase).Failed)) - other
+	tried := lists.Where(l.Cases, func(c *tally.WorstCase) bool { return c.Skip == nil })
 	text := fmt.Sprintf("With a TTL of %s, the lock failed in %d of %d tests.", t.Settings.TTL, own, len(tried))
 	if other > 0 {
 		text += fmt.Sprintf(" With another TTL or down-after, the lock failed in %d more.", other)
@@ -133,26 +134,26 @@ func safeguard(l *export.Lock, remedies []remedy.Remedy, i int) document.Details
 	}
 	r := remedies[i]
 	var facts []string
-	for _, c := range where(l.Cases, (*tally.WorstCase).Mended) {
-		partners := where(c.Remedy.Safeguards, func(other remedy.Remedy) bool { return other.Rank != r.Rank })
+	for _, c := range lists.Where(l.Cases, (*tally.WorstCase).Mended) {
+		partners := lists.Where(c.Remedy.Safeguards, func(other remedy.Remedy) bool { return other.Rank != r.Rank })
 		if len(partners) == len(c.Remedy.Safeguards) {
 			continue
 		}
 		words := c.Fault.Title
 		if partners != nil {
-			words += ", together with " + plural.List(each(partners, letter), "and")
+			words += ", together with " + plural.List(lists.Map(partners, letter), "and")
 		}
 		if c.Remedy.HoldsIf != "" {
 			words += ", if " + c.Remedy.HoldsIf
 		}
 		facts = append(facts, "Fixes: "+words)
 	}
-	if weaker := where(remedies[:i], func(other remedy.Remedy) bool { return other.Name == r.Name }); weaker != nil {
-		facts = append(facts, "Replaces: "+plural.List(each(weaker, letter), "and"))
+	if weaker := lists.Where(remedies[:i], func(other remedy.Remedy) bool { return other.Name == r.Name }); weaker != nil {
+		facts = append(facts, "Replaces: "+plural.List(lists.Map(weaker, letter), "and"))
 	}
 	content := blocks{
 		document.List{Items: document.Items(append(facts, "Price: "+r.Price)...), HasCode: true, Style: document.Aside},
-		document.List{Items: document.Items(each(r.Steps, func(s remedy.Step) string { return s.Words })...), IsNumbered: true, HasCode: true},
+		document.List{Items: document.Items(lists.Map(r.Steps, func(s remedy.Step) string { return s.Words })...), IsNumbered: true, HasCode: true},
 	}
 	for _, words := range r.Untested {
 		content = append(content, document.Paragraph{Text: "Not tested: " + words, HasCode: true})
@@ -162,8 +163,8 @@ func safeguard(l *export.Lock, remedies []remedy.Remedy, i int) document.Details
 
 // remaining names the failures that no remedy closes.
 func remaining(l *export.Lock) []string {
-	open := where(l.Cases, func(c *tally.WorstCase) bool { return c.Failed() && !c.Mended() })
-	groups := grouped(open, func(c *tally.WorstCase) string {
+	open := lists.Where(l.Cases, func(c *tally.WorstCase) bool { return c.Failed() && !c.Mended() })
+	groups := lists.GroupBy(open, func(c *tally.WorstCase) string {
 		switch {
 		case c.Fault == catalogue.Flush:
 			return "An ACL that forbids FLUSHALL and FLUSHDB may help against %s, but no run has tested one."
@@ -172,7 +173,7 @@ func remaining(l *export.Lock) []string {
 		}
 		return "No run has confirmed a fix for %s."
 	})
-	return each(groups, func(g group[*tally.WorstCase]) string { return fmt.Sprintf(g.text, rowNames(g.items)) })
+	return lists.Map(groups, func(g lists.Group[string, *tally.WorstCase]) string { return fmt.Sprintf(g.Key, rowNames(g.Items)) })
 }
 
 // stepsNote stands above the steps of each column.

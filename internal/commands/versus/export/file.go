@@ -19,6 +19,7 @@ import (
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/lists"
 )
 
 // Suite is the name under which the runs are saved, and the name of the pages.
@@ -108,9 +109,7 @@ type scripted struct {
 func New(p *search.Plan) *File {
 	f := &File{Version: 1, Method: Method, Edition: remedy.Edition, World: p.World, Started: time.Now(), Settings: p.Settings, Guards: p.Guards}
 	f.WhySimulated = p.WhySimulated
-	for _, l := range p.Locks {
-		f.Locks = append(f.Locks, &Lock{Search: l})
-	}
+	f.Locks = lists.Map(p.Locks, func(l *tally.Search) *Lock { return &Lock{Search: l} })
 	return f
 }
 

@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/remedy"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/lists"
 	"lockchaos/workloads/workload"
 )
 
@@ -127,9 +128,7 @@ func upgradeDoubts(c *tally.WorstCase) {
 	}
 	const notRun = "it was not run"
 	c.NotRun = slices.Contains(c.Doubts, notRun)
-	if i := slices.IndexFunc(c.Doubts, func(doubt string) bool { return doubt != notRun }); i >= 0 {
-		c.Doubt = c.Doubts[i]
-	}
+	c.Doubt = lists.Find(c.Doubts, func(doubt string) bool { return doubt != notRun })
 }
 
 // upgradeCondition derives the need of a condition up to 35e96a05. Its Short was the need, or a TTL.
