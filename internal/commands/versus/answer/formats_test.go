@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/stats"
 	"lockchaos/internal/testkit/golden"
+	"lockchaos/internal/text/lists"
 )
 
 // mixed has each kind of cell. nats was not run, as after an interrupt.
@@ -29,7 +30,7 @@ func mixed(t *testing.T) *export.File {
 	}
 	a := answered(t, search.Defaults(), "dies restarts-empty evicts paused", fails, "single", "single:hardened", "redlock", "nats")
 	at(a, "restarts-empty", 2).Ways.Only = tally.When(tally.Race, "in a race").And(tally.When(tally.SlowDisk, "with a slow disk"))
-	for _, c := range where(a.Locks[3].Cases, func(c *tally.WorstCase) bool { return c.Skip == nil }) {
+	for _, c := range lists.Where(a.Locks[3].Cases, func(c *tally.WorstCase) bool { return c.Skip == nil }) {
 		c.Answer, c.Doubts, c.NotRun = checker.Unclear, []string{"it never began"}, true
 		c.Data = nil
 	}
