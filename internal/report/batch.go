@@ -7,6 +7,8 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/prose"
 	"lockchaos/workloads"
 )
 
@@ -15,7 +17,7 @@ func (v View) batch(d *Digest) document.Document {
 	const mostRows = 12 // of a table in a brief view
 	var all []document.Block
 	if d.Missing != "" {
-		all = append(all, v.onTerminal(capital(d.Missing)+". The results so far:"))
+		all = append(all, v.onTerminal(prose.Capital(d.Missing)+". The results so far:"))
 	}
 	all = append(all, document.Paragraphs(document.Key, d.locks()...)...)
 	isSingle := len(d.Questions) == 1
@@ -24,7 +26,7 @@ func (v View) batch(d *Digest) document.Document {
 	} else if !isSingle {
 		var locks []string
 		for _, q := range asked {
-			locks = appendNew(locks, q.system)
+			locks = lists.AppendNew(locks, q.system)
 		}
 		all = append(all, v.hint(fmt.Sprintf("%d scenarios of %s", len(asked), strings.Join(locks, ", "))))
 	}
@@ -41,7 +43,7 @@ func (v View) batch(d *Digest) document.Document {
 	if next := d.nextStep(); next != "" && v.Format != "comment" {
 		end = append(end, document.Paragraph{Text: "next: " + next, HasCode: true})
 	}
-	return document.Document{Title: capital(strings.Join(appendNew(nil, d.expected(), d.Missing), "; ")), Blocks: append(all, document.Details{IsTight: true, Blocks: end})}
+	return document.Document{Title: prose.Capital(strings.Join(lists.AppendNew(nil, d.expected(), d.Missing), "; ")), Blocks: append(all, document.Details{IsTight: true, Blocks: end})}
 }
 
 // asked returns the scenarios. With --lock, it leaves out the canary, which keeps its own lock.
@@ -62,7 +64,7 @@ func (v View) details(d *Digest) []document.Block {
 	happened.Blocks = append(happened.Blocks, v.hint(more))
 	var worlds []string
 	for _, t := range d.Runs {
-		worlds = appendNew(worlds, "run "+WorldWords(t))
+		worlds = lists.AppendNew(worlds, "run "+WorldWords(t))
 	}
 	as := assessmentsOf(d.Runs)
 	checks := document.List{Items: document.Items(slices.Concat([]string{outcomes(as)}, worlds, evidence(as))...)}
@@ -71,26 +73,20 @@ func (v View) details(d *Digest) []document.Block {
 
 // tables has the outcome of each scenario with each guard. Each workload gets a table, because it has its own guards.
 func (v View) tables(d *Digest) (all []document.Block) {
-	var kinds, legend []string
-	questions := map[string][]*Question{}
-	for _, q := range d.asked() {
-		if questions[q.workload] == nil {
-			kinds = append(kinds, q.workload)
-		}
-		questions[q.workload] = append(questions[q.workload], q)
-	}
-	for _, kind := range kinds {
+	var legend []string
+	for _, group := range lists.GroupBy(d.asked(), func(q *Question) string { return q.workload }) {
+		kind, questions := group.Key, group.Items
 		var guards []string
 		for _, c := range d.Cells {
-			if slices.ContainsFunc(questions[kind], func(q *Question) bool { return q.cell(c.Guard) != nil }) {
-				guards = appendNew(guards, c.Guard)
+			if slices.ContainsFunc(questions, func(q *Question) bool { return q.cell(c.Guard) != nil }) {
+				guards = lists.AppendNew(guards, c.Guard)
 			}
 		}
-		all = append(all, v.table(kind, guards, questions[kind]))
+		all = append(all, v.table(kind, guards, questions))
 		if w, err := workloads.Find(kind); err == nil {
 			for _, guard := range guards {
 				if f, ok := w.Form(guard); ok {
-					legend = appendNew(legend, guardLabel(guard)+": "+f.About)
+					legend = lists.AppendNew(legend, guardLabel(guard)+": "+f.About)
 				}
 			}
 		}
@@ -143,10 +139,7 @@ const noFaults = "no faults"
 
 // cell returns the cell of a guard, or nil.
 func (q *Question) cell(guard string) *Cell {
-	if i := slices.IndexFunc(q.Cells, func(c *Cell) bool { return c.Guard == guard }); i >= 0 {
-		return q.Cells[i]
-	}
-	return nil
+	return lists.Find(q.Cells, func(c *Cell) bool { return c.Guard == guard })
 }
 
 // scenario says what happened with each guard, and how to repeat the worst run.
@@ -159,7 +152,7 @@ func (v View) scenario(q *Question, withEvidence bool) document.Details {
 		t := c.Shown
 		item := document.Item{Text: guardLabel(c.Guard) + ": " + c.happened() + t.outageSentence() + q.adviceSentences(c)}
 		if !v.isBrief() {
-			item.Parts = appendNew(append(Problems(t), t.tallies()...), latencyWords(t.Verdict))
+			item.Parts = lists.AppendNew(append(Problems(t), t.tallies()...), latencyWords(t.Verdict))
 		}
 		if len(c.Runs) > 1 && !v.isBrief() {
 			item.Parts = append(item.Parts, c.rateWords())
@@ -176,7 +169,7 @@ func (v View) scenario(q *Question, withEvidence bool) document.Details {
 	if q.Control != nil {
 		list.Items = append(list.Items, document.Item{Text: noFaults + ": " + q.Control.Outcome()})
 	}
-	blocks := []document.Block{document.Paragraph{Text: capital(q.About)}, list}
+	blocks := []document.Block{document.Paragraph{Text: prose.Capital(q.About)}, list}
 	if worst != nil {
 		blocks = append(blocks, v.command("repeat", worst.Repeat), document.Details{Summary: "Each trial", IsFolded: true, Blocks: []document.Block{trials}})
 		if withEvidence {
@@ -199,10 +192,10 @@ func (v View) complaints(d *Digest) (all []document.Block) {
 	all = append(all, v.hint(more))
 	reasons, more := first(doubts(assessmentsOf(d.Runs)), most, "doubt")
 	for _, doubt := range reasons {
-		others := func(t *RunSummary) bool {
-			return t.Replaced || t.Trust == nil || !slices.Contains(t.Trust.Doubts, doubt)
+		hasDoubt := func(t *RunSummary) bool {
+			return !t.Replaced && t.Trust != nil && slices.Contains(t.Trust.Doubts, doubt)
 		}
-		runs := count(len(slices.DeleteFunc(slices.Clone(d.Runs), others)), "run")
+		runs := count(lists.Count(d.Runs, hasDoubt), "run")
 		all = append(all, document.Paragraph{Lead: "NOT TO BE TRUSTED", Text: runs + " (marked ?): " + doubt, Tone: document.Unclear})
 	}
 	return append(all, v.hint(more))

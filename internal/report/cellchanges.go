@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/stats"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -205,7 +206,7 @@ func (d *Digest) systemsByLock() map[[2]string]string {
 // systems returns the lock systems, in the order of their cells.
 func (d *Digest) systems() (names []string) {
 	for _, c := range d.Cells {
-		names = appendNew(names, c.System)
+		names = lists.AppendNew(names, c.System)
 	}
 	return names
 }

@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -41,7 +42,7 @@ func cellsOf(runs []*RunSummary) (all []*Cell) {
 		key := [3]string{c.System, c.Guard, c.Column}
 		if cells[key] == nil {
 			cells[key], all = c, append(all, c)
-			systems, rows, columns = appendNew(systems, c.System), appendNew(rows, c.row()), appendNew(columns, c.Column)
+			systems, rows, columns = lists.AppendNew(systems, c.System), lists.AppendNew(rows, c.row()), lists.AppendNew(columns, c.Column)
 		}
 		cells[key].Runs = append(cells[key].Runs, t)
 	}
@@ -113,13 +114,7 @@ func cellText(runs ...*results.Assessment) string {
 
 // Violations counts the findings that decide the outcome.
 func Violations(v *checker.Verdict) int {
-	n := 0
-	for _, f := range v.Findings {
-		if decides(f) {
-			n += f.Number()
-		}
-	}
-	return n
+	return lists.Sum(lists.Where(v.Findings, decides), checker.Finding.Number)
 }
 
 func decides(f checker.Finding) bool { return checker.Safety(f.ID) && !f.Contained && !f.Excused }

@@ -7,6 +7,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 )
 
 // This file keeps the list of all that differs between two results, the largest change first.
@@ -35,11 +36,8 @@ func (x *Comparison) insert(d changeLine) {
 }
 
 // CauseLines has a line for each bug of two searches, or for each check that has changed.
-func (x *Comparison) CauseLines() (lines []string) {
-	for _, d := range x.lines {
-		lines = append(lines, d.text)
-	}
-	return lines
+func (x *Comparison) CauseLines() []string {
+	return lists.Map(x.lines, func(d changeLine) string { return d.text })
 }
 
 // Differences has all that a comparison has found, also in its parts. The nightly job saves these fields with its decision.

@@ -8,6 +8,7 @@ import (
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // This file describes the locks of a batch, and compares the lock of --lock with a correct one.
@@ -28,9 +29,9 @@ func (d *Digest) locks() (all []string) {
 			on = " on " + topology
 		}
 		if words := compared(runs[system], on); words != "" {
-			all = append(all, strings.Join(appendNew(nil, name+": "+words, basis), "; ")+".")
+			all = append(all, strings.Join(lists.AppendNew(nil, name+": "+words, basis), "; ")+".")
 		} else if !d.replaced() && library+on+basis != "" { // with --lock, this is the canary
-			all = append(all, strings.Join(appendNew(nil, "Tested: "+name+on, basis), "; ")+".")
+			all = append(all, strings.Join(lists.AppendNew(nil, "Tested: "+name+on, basis), "; ")+".")
 		}
 	}
 	return all
@@ -62,11 +63,11 @@ func compared(all []*RunSummary, on string) string {
 		worse++
 		for _, d := range t.Differences {
 			if d.Kind == scenario.Safety {
-				findings = appendNew(findings, d.Finding)
+				findings = lists.AppendNew(findings, d.Finding)
 			}
 		}
 		for _, id := range t.Known {
-			findings = appendNew(findings, id+" (known)")
+			findings = lists.AppendNew(findings, id+" (known)")
 		}
 	}
 	where := count(runs, "run") + on

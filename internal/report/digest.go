@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/stats"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/workloads"
 	"lockchaos/workloads/workload"
@@ -120,10 +121,7 @@ func sortRuns(runs []*results.Saved) []*results.Saved {
 
 // NewDigest makes a digest of runs. It keeps the order of their scenarios.
 func NewDigest(runs []*results.Saved) *Digest {
-	d := &Digest{}
-	for _, s := range sortRuns(runs) {
-		d.Runs = append(d.Runs, NewRunSummary(s))
-	}
+	d := &Digest{Runs: lists.Map(sortRuns(runs), NewRunSummary)}
 	as := assessmentsOf(d.Runs)
 	d.Headline = outcomes(as)
 	if d.Missing = missing(as); d.Missing != "" {
@@ -283,13 +281,8 @@ func (t *RunSummary) wedged() bool {
 // troubled counts the runs of a cell for which Trouble is not "". If the shown run lacks only work during a fault, it
 // counts those without work.
 func (c *Cell) troubled() int {
-	n := 0
-	for _, t := range c.Runs {
-		if t.Trouble() != "" || c.Shown.Trouble() == "" && c.Shown.idleFault() != nil && t.idleFault() != nil {
-			n++
-		}
-	}
-	return n
+	isOnlyIdle := c.Shown.Trouble() == "" && c.Shown.idleFault() != nil
+	return lists.Count(c.Runs, func(t *RunSummary) bool { return t.Trouble() != "" || isOnlyIdle && t.idleFault() != nil })
 }
 
 // Outcome returns the result of the run in words.
@@ -300,7 +293,7 @@ func (t *RunSummary) Outcome() string {
 	case t.wedged():
 		return "stuck: " + trouble
 	case trouble != "":
-		return "no damage, but " + strings.Join(appendNew(nil, trouble, t.Idleness()), ", and ")
+		return "no damage, but " + strings.Join(lists.AppendNew(nil, trouble, t.Idleness()), ", and ")
 	case t.idleFault() != nil:
 		return t.Mark + ", but " + t.Idleness()
 	}
@@ -333,9 +326,5 @@ func (t *RunSummary) Held() string {
 
 // assessmentsOf returns the assessments of all runs.
 func assessmentsOf(runs []*RunSummary) []*results.Assessment {
-	as := make([]*results.Assessment, len(runs))
-	for i, t := range runs {
-		as[i] = t.Assessment
-	}
-	return as
+	return lists.Map(runs, func(t *RunSummary) *results.Assessment { return t.Assessment })
 }

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"lockchaos/checker"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // evidence lists why a batch can be trusted: the results of the canary and the controls, and how often the hosts used
@@ -33,7 +33,7 @@ func evidence(as []*results.Assessment) (lines []string) {
 	if least, where := fewestTries(as); where != nil {
 		lines = append(lines, fmt.Sprintf("fewest attempts to acquire during one fault, in %s: %s", where.Key, triesAround(*least)))
 	}
-	return appendNew(lines, lengthened(as), disturbed(as))
+	return lists.AppendNew(lines, lengthened(as), disturbed(as))
 }
 
 // lengthened says in how many tries all times of the scenario were multiplied because the machine
@@ -119,11 +119,6 @@ func missing(as []*results.Assessment) string {
 // doubts lists the reasons not to trust runs, except missing runs.
 func doubts(as []*results.Assessment) []string {
 	return slices.DeleteFunc(results.Doubts(results.NotReplaced(as)), func(s string) bool { return s == missing(as) })
-}
-
-func capital(s string) string {
-	_, size := utf8.DecodeRuneInString(s)
-	return strings.ToUpper(s[:size]) + s[size:]
 }
 
 // latencyWords returns the median and the maximum latency of each operation, or "" for a run without faults.

@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/prose"
 )
@@ -62,13 +63,10 @@ func (d *Digest) expected() string {
 }
 
 // acceptedAnyway counts the broken runs of --lock whose scenario accepts any outcome.
-func (d *Digest) acceptedAnyway() (n int) {
-	for _, t := range d.Runs {
-		if t.Lock != "" && t.AsExpected && !t.Replaced && t.unclear() && !t.Verdict.Prevented {
-			n++
-		}
-	}
-	return n
+func (d *Digest) acceptedAnyway() int {
+	return lists.Count(d.Runs, func(t *RunSummary) bool {
+		return t.Lock != "" && t.AsExpected && !t.Replaced && t.unclear() && !t.Verdict.Prevented
+	})
 }
 
 // knownFaults counts the runs that show a known fault, and names their locks. It returns the end of a
@@ -77,7 +75,7 @@ func knownFaults(as []*results.Assessment) string {
 	n, systems := 0, []string(nil)
 	for _, a := range results.NotReplaced(as) {
 		if len(a.Known) > 0 {
-			n, systems = n+1, appendNew(systems, a.System)
+			n, systems = n+1, lists.AppendNew(systems, a.System)
 		}
 	}
 	if n == 0 {

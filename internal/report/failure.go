@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/report/rise"
 	"lockchaos/internal/report/stats"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 )
 
 // Failure is a problem that the second result of a comparison has, and the first has not.
@@ -44,11 +45,9 @@ func (c *Change) words() string { return c.B.Story() + ". Before: " + c.A.Story(
 
 // failure returns the run of a cell with a new problem.
 func (c *Change) failure() Failure {
-	f, run := Failure{Name: c.name(), Words: c.words()}, c.B.Shown
+	f := Failure{Name: c.name(), Words: c.words()}
 	shows := func(t *RunSummary) bool { return t.Mark == violated && !t.AsExpected || t.fails() }
-	if i := slices.IndexFunc(c.B.Runs, shows); i >= 0 {
-		run = c.B.Runs[i]
-	}
+	run := cmp.Or(lists.Find(c.B.Runs, shows), c.B.Shown)
 	if run != nil {
 		f.Dir = run.Dir
 	}

@@ -10,6 +10,8 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/prose"
 	"lockchaos/workloads/workload"
 )
 
@@ -24,24 +26,15 @@ func wedged(a *results.Assessment) bool {
 func kinds(v *checker.Verdict) string { return tally(v, decides) }
 
 func tally(v *checker.Verdict, which func(checker.Finding) bool) string {
-	count := map[string]int{}
-	var order []string
-	for _, f := range v.Findings {
-		if !which(f) {
-			continue
+	var parts []string
+	for _, kind := range lists.GroupBy(lists.Where(v.Findings, which), checker.Finding.Kind) {
+		part := kind.Key
+		if n := lists.Sum(kind.Items, checker.Finding.Number); n > 1 {
+			part += fmt.Sprintf(" ×%d", n)
 		}
-		name := f.Kind()
-		if count[name] == 0 {
-			order = append(order, name)
-		}
-		count[name] += f.Number()
+		parts = append(parts, part)
 	}
-	for i, name := range order {
-		if n := count[name]; n > 1 {
-			order[i] = fmt.Sprintf("%s ×%d", name, n)
-		}
-	}
-	return strings.Join(order, ", ")
+	return strings.Join(parts, ", ")
 }
 
 // blameWords explains the names in a verdict that a new reader does not understand.
@@ -63,11 +56,8 @@ func Blamed(v *checker.Verdict) []string {
 }
 
 // BlameWords names each component for a reader.
-func BlameWords(blamed []string) (names []string) {
-	for _, name := range blamed {
-		names = append(names, cmp.Or(blameWords[name], name))
-	}
-	return names
+func BlameWords(blamed []string) []string {
+	return lists.Map(blamed, func(name string) string { return cmp.Or(blameWords[name], name) })
 }
 
 // LockBug describes the first error of the user's lock (--lock) that a correct lock never makes. It
@@ -164,7 +154,7 @@ func (c *Cell) happened() string {
 		}
 	}
 	if words := t.LockBug(); words != "" {
-		s = words + ". " + capital(s)
+		s = words + ". " + prose.Capital(s)
 	}
 	switch {
 	case t.held && c.Guard != workload.None:

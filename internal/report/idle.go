@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lockchaos/checker"
+	"lockchaos/internal/text/lists"
 )
 
 // This file says that a run is safe without any work during a fault. A lock that nobody gets damages no data.
@@ -34,12 +35,7 @@ func (t *RunSummary) Idleness() string {
 // idleness counts the safe runs without work during a fault. It returns the end of a sentence, or "". Those of the
 // catalogue are no news.
 func (d *Digest) idleness() string {
-	n := 0
-	for _, t := range d.Runs {
-		if !t.Replaced && t.idleFault() != nil {
-			n++
-		}
-	}
+	n := lists.Count(d.Runs, func(t *RunSummary) bool { return !t.Replaced && t.idleFault() != nil })
 	if n == 0 || d.selfTest() {
 		return ""
 	}

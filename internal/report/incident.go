@@ -8,6 +8,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 )
 
 // Incident tells the story of a failure file from a hammer, or returns "". The verdict of its run cannot tell it,
@@ -33,7 +34,7 @@ func (d *Digest) incidentAnswer() document.Document {
 	if !d.hasOnlyIncident() {
 		blocks = append(blocks, document.Paragraph{Text: "The whole round: " + d.Questions[0].Cells[0].happened()})
 	}
-	versions := appendNew(nil, d.serverLine())
+	versions := lists.AppendNew(nil, d.serverLine())
 	for _, version := range t.Manifest.Adapter {
 		versions = append(versions, "adapter: "+version)
 	}

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/program"
 )
 
@@ -30,7 +31,7 @@ func (d *Digest) exploreCommand() string {
 			if _, err := strconv.Atoi(t.layout()); err != nil { // only independent nodes are a number
 				return ""
 			}
-			texts = appendNew(texts, t.Lock)
+			texts = lists.AppendNew(texts, t.Lock)
 		}
 	}
 	if len(texts) != 1 {

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // This file says how far an answer reaches: on which servers a lock ran, and with which tests.
@@ -64,22 +65,12 @@ func reach(runs []*RunSummary) (library, topology, basis string) {
 		}
 		library = cmp.Or(library, t.Library())
 		if t.Lock != "" || t.System == locks.External { // the name of a built-in lock tells its topology
-			topologies = appendNew(topologies, t.topology())
+			topologies = lists.AppendNew(topologies, t.topology())
 		}
 	}
-	parts := appendNew(nil, basis)
+	parts := lists.AppendNew(nil, basis)
 	if len(unused) > 0 {
 		parts = append(parts, "declared by the adapter, but not tested: "+strings.Join(unused, ", "))
 	}
-	return library, strings.Join(topologies, " and "), strings.Join(appendNew(parts, caveats...), "; ")
-}
-
-// appendNew appends the words that are not empty and not in the list yet.
-func appendNew(list []string, words ...string) []string {
-	for _, w := range words {
-		if w != "" && !slices.Contains(list, w) {
-			list = append(list, w)
-		}
-	}
-	return list
+	return library, strings.Join(topologies, " and "), strings.Join(lists.AppendNew(parts, caveats...), "; ")
 }

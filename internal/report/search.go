@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/history"
 	"lockchaos/internal/report/sequence"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 )
 
 // Search returns the search that all runs come from, or nil.
@@ -165,10 +166,7 @@ func bugLines(b *results.Bug) []string {
 
 // runOf returns the run that shows a bug best, or nil.
 func (d *Digest) runOf(b results.Bug) *RunSummary {
-	if i := slices.IndexFunc(d.Runs, func(t *RunSummary) bool { return t.Scenario == b.Run }); i >= 0 {
-		return d.Runs[i]
-	}
-	return nil
+	return lists.Find(d.Runs, func(t *RunSummary) bool { return t.Scenario == b.Run })
 }
 
 // codeOf names the place of a bug in the user's code, if that is known.

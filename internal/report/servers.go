@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/report/versions"
+	"lockchaos/internal/text/lists"
 )
 
 // serversOf returns the name and version of each server of a run.
@@ -19,7 +20,7 @@ func serversOf(t *RunSummary) (all []string) {
 func (d *Digest) serverLine() string {
 	var all []string
 	for _, t := range d.Runs {
-		all = appendNew(all, serversOf(t)...)
+		all = lists.AppendNew(all, serversOf(t)...)
 	}
 	if slices.Sort(all); len(all) == 0 {
 		return ""

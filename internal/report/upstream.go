@@ -17,6 +17,7 @@ import (
 	"lockchaos/internal/report/sequence"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/markdown"
 	"lockchaos/internal/text/redact"
 	"lockchaos/internal/text/targets"
@@ -260,7 +261,7 @@ func (u *upstream) versions() string {
 		lines = append(lines, "client: "+u.Manifest.Client)
 	}
 	lines = append(lines, u.Verdict.Caveats...)
-	lines = append(lines, "servers: "+strings.Join(appendNew(serversOf(u.RunSummary), u.nodes(), worldWords[u.World]), ", "), fmt.Sprintf("lockchaos: commit %s, on %s", cmp.Or(m.Commit, "unknown"), m.OS))
+	lines = append(lines, "servers: "+strings.Join(lists.AppendNew(serversOf(u.RunSummary), u.nodes(), worldWords[u.World]), ", "), fmt.Sprintf("lockchaos: commit %s, on %s", cmp.Or(m.Commit, "unknown"), m.OS))
 	for _, version := range u.Manifest.Adapter {
 		lines = append(lines, "adapter: "+version)
 	}

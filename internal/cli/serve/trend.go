@@ -13,9 +13,9 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/prose"
 	"lockchaos/internal/text/redact"
 )
 
@@ -59,10 +59,7 @@ type series struct {
 }
 
 // Noun names the kind at the beginning of a heading.
-func (s series) Noun() string {
-	noun := s.Kind.Noun()
-	return strings.ToUpper(noun[:min(1, len(noun))]) + noun[min(1, len(noun)):]
-}
+func (s series) Noun() string { return prose.Capital(s.Kind.Noun()) }
 
 func (s series) String() string {
 	text := word(s.Suite)

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"strings"
 
+	"lockchaos/internal/text/prose"
 	"lockchaos/internal/text/redact"
 )
 
@@ -113,7 +114,7 @@ func (p *page) blocks(all []Block, level int) {
 			p.list(b)
 		case Code:
 			if b.Label != "" {
-				p.WriteString(element("p", "label", safe(capital(b.Label))+":"))
+				p.WriteString(element("p", "label", safe(prose.Capital(b.Label))+":"))
 			}
 			p.WriteString(element("pre", "", safe(b.Text)))
 		case Table:

@@ -7,6 +7,7 @@ import (
 	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/markdown"
 	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/prose"
 	"lockchaos/internal/text/redact"
 )
 
@@ -105,7 +106,7 @@ func (m *marked) list(l List) {
 func (m *marked) code(c Code) {
 	label := ""
 	if c.Label != "" {
-		label = "\n" + escaped(capital(c.Label), false) + ":\n"
+		label = "\n" + escaped(prose.Capital(c.Label), false) + ":\n"
 	}
 	if strings.ContainsAny(c.Text, "<`") {
 		m.add(label + "\n" + escaped(c.Text, false) + "\n")
@@ -122,8 +123,6 @@ func (m *marked) listing(l Listing) {
 	}
 	m.add("\n" + fence + "\n" + text + fence + "\n")
 }
-
-func capital(label string) string { return strings.ToUpper(label[:1]) + label[1:] }
 
 func (m *marked) table(t Table) {
 	titles := []string{plain(t.Corner)}

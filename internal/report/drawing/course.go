@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/excerpt"
 )
 
 // Course is a stack of panels over one axis of time, with bands behind them. The names of the bands and of the stops
@@ -154,11 +155,7 @@ func (k Course) labels() (all []*label, rows int) {
 
 // shortened cuts a name to the width of the course. A note on its full length would not fit.
 func (k Course) shortened(name string) string {
-	most, letters := min(maxLetters, int(k.Width/textWidth("x"))-1), []rune(name)
-	if len(letters) <= most {
-		return name
-	}
-	return string(letters[:most-1]) + "…"
+	return excerpt.Cut(name, min(maxLetters, int(k.Width/textWidth("x"))-1))
 }
 
 // top returns the room above the panels.

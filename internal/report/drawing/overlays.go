@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"lockchaos/checker/timeline"
+	"lockchaos/internal/text/excerpt"
+	"lockchaos/internal/text/lists"
 	grouped "lockchaos/internal/text/targets"
 )
 
@@ -36,10 +38,7 @@ func faultLabel(f timeline.Fault) string {
 	if !f.Proved {
 		label += " (no proven effect)"
 	}
-	if r := []rune(label); len(r) > maxLetters {
-		label = string(r[:maxLetters-1]) + "…"
-	}
-	return label
+	return excerpt.Cut(label, maxLetters)
 }
 
 // targets lists the targets of a fault. It combines links if possible: "w1>n1", "w1>n2" becomes
@@ -51,12 +50,7 @@ func targets(all []string) string {
 		if !link {
 			return strings.Join(all, ", ")
 		}
-		if !slices.Contains(near, a) {
-			near = append(near, a)
-		}
-		if !slices.Contains(far, b) {
-			far = append(far, b)
-		}
+		near, far = lists.AppendNew(near, a), lists.AppendNew(far, b)
 	}
 	if len(near)*len(far) != len(all) || len(all) == 0 {
 		return grouped.Words(all)
@@ -119,8 +113,7 @@ type badge struct {
 // apart.
 func (p *picture) moments() {
 	const apart = 21.0
-	byLane := map[string][]*badge{}
-	var order []string
+	var badges []*badge
 	for _, m := range p.t.Moments {
 		if m.T < p.t.From || m.T > p.t.To {
 			continue
@@ -130,16 +123,12 @@ func (p *picture) moments() {
 			continue
 		}
 		x := p.s.at(m.T)
-		if byLane[m.Lane] == nil {
-			order = append(order, m.Lane)
-		}
-		byLane[m.Lane] = append(byLane[m.Lane], &badge{m, x, x, p.lanes[i]})
+		badges = append(badges, &badge{m, x, x, p.lanes[i]})
 		p.tag("path", "d", fmt.Sprintf("M%s %sV%s", px(x), px(p.top), px(p.bottom)), "class", "moment")
 	}
-	for _, name := range order {
-		all := byLane[name]
-		spread(all, apart)
-		for _, b := range all {
+	for _, inLane := range lists.GroupBy(badges, func(b *badge) string { return b.lane.name }) {
+		spread(inLane.Items, apart)
+		for _, b := range inLane.Items {
 			y := b.lane.y - 11
 			p.tag("path", "d", fmt.Sprintf("M%s %sL%s %sV%s", px(b.x), px(y+8), px(b.at), px(b.lane.y), px(b.lane.y+3)), "class", "stem")
 			p.titled(fmt.Sprintf("%d: %s, %s", b.m.N, b.m.Words, Time(b.m.T)), "circle", "cx", b.x, "cy", y, "r", 9.0, "class", "badge")

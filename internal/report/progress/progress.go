@@ -15,6 +15,7 @@ import (
 
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/excerpt"
 )
 
 const (
@@ -144,10 +145,7 @@ func (d *Display) frameWith(head string) string {
 	}
 	var frame strings.Builder
 	for line := range strings.Lines(clean.Text(text)) {
-		if letters := []rune(line); len(letters) > d.columns {
-			line = string(letters[:d.columns-2]) + "…\n"
-		}
-		frame.WriteString(line)
+		frame.WriteString(excerpt.Cut(strings.TrimSuffix(line, "\n"), d.columns-1) + "\n")
 	}
 	return frame.String()
 }

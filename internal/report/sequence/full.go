@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // InFull returns the commands of the trace of a finding without any abbreviation, and the texts of their scripts.
@@ -23,9 +24,7 @@ func InFull(h *history.History, f *checker.Finding) (commands string, scripts []
 			continue
 		}
 		text := e.Text
-		if e.Script != "" && !slices.Contains(scripts, e.Script) {
-			scripts = append(scripts, e.Script)
-		}
+		scripts = lists.AppendNew(scripts, e.Script)
 		if _, arguments, ok := strings.Cut(text, "}"); ok && e.Script != "" {
 			text = fmt.Sprintf("EVAL <script %d> %d%s", slices.Index(scripts, e.Script)+1, e.Value, arguments)
 		} else if e.Script != "" { // a statement of SQL

@@ -14,6 +14,7 @@ import (
 	"lockchaos/checker/election"
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/excerpt"
 )
 
 // Of returns the steps of a history up to the end of a finding, or all steps if f is nil.
@@ -172,12 +173,7 @@ func waitWords(wait time.Duration) string {
 var randomValue = regexp.MustCompile(`\w*[0-9a-f][0-9a-f-]{15,}|^[\w+/-]{20,}=+$`)
 
 // brief shortens a text of a host or node.
-func brief(text string, most int) string {
-	if runes := []rune(text); len(runes) > most {
-		text = string(runes[:most-1]) + "…"
-	}
-	return clean.Line(text, len(text)*8)
-}
+func brief(text string, most int) string { return clean.Line(excerpt.Cut(text, most), most) }
 
 // ownerNames replaces each random owner value by the name of its host: w1, then w1#2.
 func ownerNames(h *history.History) *strings.Replacer {

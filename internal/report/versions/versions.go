@@ -12,6 +12,8 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/prose"
 )
 
 // Of returns the versions, the machine and the date in one paragraph.
@@ -38,9 +40,7 @@ var serverVersion = lazy.Compile(`\b([A-Za-z]+) (?:server v=|v?)(\d+\.\d+\.\d+)`
 func Servers(m results.Machine) []string {
 	all := slices.Sorted(maps.Values(m.Services))
 	for _, found := range serverVersion.FindAllStringSubmatch(m.Redis, -1) {
-		if name := strings.ToUpper(found[1][:1]) + found[1][1:] + " " + found[2]; !slices.Contains(all, name) {
-			all = append(all, name)
-		}
+		all = lists.AppendNew(all, prose.Capital(found[1])+" "+found[2])
 	}
 	return all
 }
