@@ -129,11 +129,11 @@ type Row struct {
 	Cells        []Cell
 }
 
-// Cell is one answer. Count stands below it, and the Mark of a footnote beside it. A terminal does not show Detail.
+// Cell is one answer, with the Mark of a footnote beside it. A terminal does not show Detail.
 type Cell struct {
-	Text, Mark, Count, Detail string
-	Tone                      Tone
-	Link                      string
+	Text, Mark, Detail string
+	Tone               Tone
+	Link               string
 }
 
 // Figure has pictures side by side. Only a page shows it.
@@ -145,7 +145,7 @@ type Figure struct {
 }
 
 // Picture has an SVG element or other markup, in which the caller has escaped each text.
-type Picture struct{ Title, SVG, Caption string }
+type Picture struct{ Title, SVG string }
 
 // Details are blocks that the formats show from a depth on. Summary is their heading, or "".
 type Details struct {

@@ -19,12 +19,12 @@ func sample(end string) Document {
 	return Document{Title: "Title" + end, Blocks: []Block{
 		Paragraph{Text: "Guard the data with a version number that each write checks." + end, Style: Key, Private: "/home" + end},
 		Table{Corner: "What happened" + end, Columns: []Column{{Name: "one Redis" + end}, {Name: "Redlock" + end, Variant: "plain" + end}}, Groups: [][]Row{{
-			row("a label that is much too long for the room that it has", broke, Cell{Text: "down" + end, Count: "(1 of 3)", Detail: "for 2 s" + end, Link: "nowhere"}),
+			row("a label that is much too long for the room that it has", broke, Cell{Text: "down" + end, Detail: "for 2 s" + end, Link: "nowhere"}),
 		}, {{Label: "Did it stay right?" + end}, row("alone", broke, broke)}}},
 		List{Title: "Steps" + end, IsNumbered: true, HasCode: true, Items: []Item{{Text: "First, and before anything else, run `CONFIG SET appendonly yes`." + end, Parts: []string{"A part." + end}}}},
 		Code{Label: "repeat", Text: "chaos hammer --seed 1" + end},
 		Details{From: Comment, Summary: "Versions" + end, Blocks: Paragraphs(Aside, "- Redis 7."+end, "")},
-		Details{From: Full, Summary: "Only pictures", Blocks: []Block{Figure{Pictures: []Picture{{Title: end, SVG: "<svg></svg>", Caption: end}}, Caption: end}}},
+		Details{From: Full, Summary: "Only pictures", Blocks: []Block{Figure{Pictures: []Picture{{Title: end, SVG: "<svg></svg>"}}, Caption: end}}},
 		Details{From: Full, Summary: "Why" + end, ID: "why", IsFolded: true, Blocks: []Block{
 			Table{Columns: []Column{{Name: "before" + end}}, Groups: [][]Row{{row("single", Cell{Text: "safe" + end})}}, HasProse: true},
 		}},

@@ -86,7 +86,7 @@ func (g *grid) measure(room int) {
 			}
 		}
 		for i := range g.widths {
-			g.widths[i] = max(g.widths[i], length(plain(r.cell(i).Text)), length(r.cell(i).Count))
+			g.widths[i] = max(g.widths[i], length(plain(r.cell(i).Text)))
 			g.marks[i] = max(g.marks[i], length(r.cell(i).mark()))
 		}
 	}
@@ -133,10 +133,8 @@ func (s *screen) columns(g grid, from, to int) {
 		}
 		labels := append(prose.Wrap(clean.Line(r.Label, longestName), g.labels-len(indent)), "")
 		line(indent+labels[0], r.cell)
-		below := func(i int) Cell { return Cell{Text: r.cell(i).Count} }
 		for _, rest := range labels[1:] {
-			line(indent+"  "+rest, below)
-			below = Row{}.cell
+			line(indent+"  "+rest, Row{}.cell)
 		}
 	}
 }

@@ -190,7 +190,7 @@ func (p *page) row(t Table, r Row) {
 		if c.Tone != "" {
 			class = "tag " + string(c.Tone)
 		}
-		fmt.Fprintf(p, `<td data-name="%s">%s%s%s</td>`, safe(column.Name), p.link(c.Link, element("span", class, safe(c.Text+c.mark()))), small(c.Count), small(c.Detail))
+		fmt.Fprintf(p, `<td data-name="%s">%s%s</td>`, safe(column.Name), p.link(c.Link, element("span", class, safe(c.Text+c.mark()))), small(c.Detail))
 	}
 	p.WriteString("</tr>\n")
 }
@@ -201,7 +201,7 @@ func (p *page) figure(f Figure) {
 		class = "scroll wide"
 	}
 	for _, x := range f.Pictures {
-		pictures += element("div", "", element("p", "label", safe(x.Title))+x.SVG+element("p", "aside", safe(x.Caption)))
+		pictures += element("div", "", element("p", "label", safe(x.Title))+x.SVG)
 	}
 	p.WriteString(element("figure", "", element("div", class, pictures)+element("figcaption", "", safe(f.Caption))))
 }

@@ -134,7 +134,7 @@ func (m *marked) table(t Table) {
 		cells := []string{strings.Repeat("&emsp;", r.Indent) + escaped(r.Label, false) + inBrackets(r.About)}
 		for i := range t.Columns {
 			c := r.cell(i)
-			cells = append(cells, strong(escaped(c.Text+c.mark()+" "+c.Count, false), c.Tone)+inBrackets(c.Detail))
+			cells = append(cells, strong(escaped(c.Text+c.mark(), false), c.Tone)+inBrackets(c.Detail))
 		}
 		m.add(markdown.Row(cells...))
 	}
