@@ -19,6 +19,7 @@ import (
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/markdown"
+	"lockchaos/internal/text/program"
 	"lockchaos/internal/text/redact"
 	"lockchaos/internal/text/targets"
 )
@@ -283,9 +284,10 @@ func (u *upstream) nodes() string {
 }
 
 func (u *upstream) repeat() string {
-	_, arguments, _ := strings.Cut(u.Repeat, " ") // the path of the program is that of the sender
-	text := indented("chaos " + clean.Line(arguments, maxWords))
-	if strings.Contains(u.Repeat, " replay ") {
+	call := program.ParseCall(u.Repeat)
+	arguments := call[min(1, len(call)):] // the path of the program is that of the sender
+	text := indented("chaos " + clean.Line(arguments.String(), maxWords))
+	if arguments.Word(0) == "replay" {
 		return text + "\nTo check a fix, add `--lock NAME@VERSION`, or `--lock` with the command of an adapter for the patched lock.\n"
 	}
 	return text + "\nTo attach this run, save it with `chaos report RUN -o failure.zip`.\n"
