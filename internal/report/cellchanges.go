@@ -64,9 +64,9 @@ func (c *Cell) trials() int {
 	return c.Rate.Of + c.Unclear
 }
 
-// Notes names some of the cells that exist in only one set, in a line for each set. It also says
-// how many cells had too few trials. It returns "" if there is nothing to note.
-func (x *Comparison) Notes() string {
+// notes names some of the cells that exist in only one set, in a line for each set. It also says
+// how many cells had too few trials.
+func (x *Comparison) notes() []string {
 	var notes, a, b []string
 	for _, c := range x.Alone {
 		name := clean.Line(c.name(), maxName)
@@ -93,7 +93,7 @@ func (x *Comparison) Notes() string {
 	} else if x.Few > 0 {
 		notes = append(notes, "Too few trials to compare how often "+plural.Either(x.Few, "test has a violation", "tests have a violation")+": raise --trials in both sets, to 4 or more.")
 	}
-	return strings.Join(notes, "\n")
+	return notes
 }
 
 // Story describes the result of a cell in one of the sets. c is nil if the cell was not run.

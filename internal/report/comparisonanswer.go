@@ -3,7 +3,6 @@ package report
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/prose"
@@ -41,7 +40,7 @@ func (x *Comparison) blocks(lead string) []document.Block {
 		document.List{Items: document.Items(sides[0]+": "+x.A, sides[1]+": "+x.B)},
 		document.List{Title: "In detail:", Items: x.items()},
 	}
-	all = append(all, document.Paragraphs(document.Aside, strings.Split(x.Notes(), "\n")...)...) // a long table may be cut off
+	all = append(all, document.Paragraphs(document.Aside, x.notes()...)...) // a long table may be cut off
 	all = append(all, cellsTable(x.Changed), same)
 	if x.pairing == byCells {
 		all = append(all, document.Details{From: document.Page, Blocks: document.Paragraphs(document.Aside, method)})

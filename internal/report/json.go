@@ -52,31 +52,24 @@ type jsonRun struct {
 
 // JSON writes the report as JSON: the saved verdicts, the manifests, and the rate of
 // violations of each cell.
-func JSON(w io.Writer, d *Digest) error {
-	r := newJSONReport(d.Headline)
-	r.add(d)
-	r.setResult(d.Result)
-	return WriteJSON(w, r)
-}
+func JSON(w io.Writer, d *Digest) error { return writeJSONReport(w, d.Headline, d.Result, d) }
 
-func (r *jsonReport) setResult(result *results.Result) {
+// writeJSONReport lists the cells and the runs of each digest. result may be nil.
+func writeJSONReport(w io.Writer, headline string, result *results.Result, digests ...*Digest) error {
+	r := jsonReport{Format: JSONFormat, Version: JSONVersion, Headline: headline, Cells: []jsonCell{}, Runs: []jsonRun{}}
+	for _, d := range digests {
+		for _, c := range d.Cells {
+			r.Cells = append(r.Cells, jsonCell{c.System, c.Guard, c.Column, c.Mark, c.answer(), c.Rate, c.Unclear, c.Disturbed, c.Anyway, !c.Unexpected})
+		}
+		for _, t := range d.Runs {
+			r.Runs = append(r.Runs, jsonRun{t.Assessment, t.Manifest})
+		}
+	}
 	if result != nil {
 		r.Result = new(*result)
 		r.Year, r.Result.Year = result.Year, nil
 	}
-}
-
-func newJSONReport(headline string) *jsonReport {
-	return &jsonReport{Format: JSONFormat, Version: JSONVersion, Headline: headline, Cells: []jsonCell{}, Runs: []jsonRun{}}
-}
-
-func (r *jsonReport) add(d *Digest) {
-	for _, c := range d.Cells {
-		r.Cells = append(r.Cells, jsonCell{c.System, c.Guard, c.Column, c.Mark, c.answer(), c.Rate, c.Unclear, c.Disturbed, c.Anyway, !c.Unexpected})
-	}
-	for _, t := range d.Runs {
-		r.Runs = append(r.Runs, jsonRun{t.Assessment, t.Manifest})
-	}
+	return WriteJSON(w, r)
 }
 
 // WriteJSON writes a value as redacted, indented JSON that is harmless for a terminal.

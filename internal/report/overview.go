@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/program"
 	"lockchaos/internal/text/prose"
 )
@@ -152,12 +153,6 @@ func (v View) checks(r *results.Result) []document.Block {
 
 // JSON writes the same format as the function JSON, with the runs of all parts, and with the result.
 func (o Overview) JSON(w io.Writer) error {
-	r := newJSONReport(o.Answer)
-	for _, p := range o.Leaves() {
-		if d := o.Runs[p]; d != nil {
-			r.add(d)
-		}
-	}
-	r.setResult(o.Result)
-	return WriteJSON(w, r)
+	digests := lists.Map(o.Leaves(), func(p *results.Result) *Digest { return o.Runs[p] })
+	return writeJSONReport(w, o.Answer, o.Result, lists.NonZero(digests...)...)
 }

@@ -2,13 +2,11 @@
 package rise
 
 import (
-	"math"
 	"slices"
 	"time"
 
-	"gonum.org/v1/gonum/stat/combin"
-
 	"lockchaos/internal/report/stats"
+	"lockchaos/internal/text/lists"
 )
 
 // Pair has one rate in two results.
@@ -25,10 +23,7 @@ const risk = 0.0005
 // Each pair gets the one-sided p-value of Fisher's exact test. It counts as risen if chance is unlikely to give any of
 // the pairs so low a value. A pair that never or always fails cannot get a low value, so it costs the others nothing.
 func Among(pairs []Pair) (risen []int) {
-	var all [][]float64
-	for _, p := range pairs {
-		all = append(all, p.tails())
-	}
+	all := lists.Map(pairs, Pair.tails)
 	for i, p := range pairs {
 		value, anyAsLow := all[i][p.After.N], 0.0
 		for _, tails := range all {
@@ -81,12 +76,11 @@ func Median(times []time.Duration) time.Duration {
 // failures is as observed.
 func (p Pair) tails() []float64 {
 	before, after, failures := p.Before.Of, p.After.Of, p.Before.N+p.After.N
-	logChoose := func(n, k int) float64 { return combin.LogGeneralizedBinomial(float64(n), float64(k)) }
 	tails := make([]float64, after+2)
 	for n := after; n >= 0; n-- {
 		tails[n] = tails[n+1]
 		if n <= failures && failures-n <= before {
-			tails[n] += math.Exp(logChoose(after, n) + logChoose(before, failures-n) - logChoose(before+after, failures))
+			tails[n] += stats.Chance(n, p.After, p.Before)
 		}
 	}
 	return tails

@@ -76,16 +76,18 @@ func Fisher(a, b Rate) float64 {
 		return 1
 	}
 	seen := a.N + b.N
-	choose := combin.LogGeneralizedBinomial
-	chance := func(n int) float64 {
-		return math.Exp(choose(float64(a.Of), float64(n)) + choose(float64(b.Of), float64(seen-n)) - choose(float64(a.Of+b.Of), float64(seen)))
-	}
 	const slack = 1 + 1e-7 // rounding errors must not make equal chances different
-	limit, p := chance(a.N)*slack, 0.0
+	limit, p := Chance(a.N, a, b)*slack, 0.0
 	for n := max(0, seen-b.Of); n <= min(seen, a.Of); n++ {
-		if c := chance(n); c <= limit {
+		if c := Chance(n, a, b); c <= limit {
 			p += c
 		}
 	}
 	return min(p, 1)
+}
+
+// Chance returns the probability that a has n of all cases that a and b have seen, if their true rates are equal.
+func Chance(n int, a, b Rate) float64 {
+	logChoose := func(n, k int) float64 { return combin.LogGeneralizedBinomial(float64(n), float64(k)) }
+	return math.Exp(logChoose(a.Of, n) + logChoose(b.Of, a.N+b.N-n) - logChoose(a.Of+b.Of, a.N+b.N))
 }
