@@ -7,13 +7,13 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 )
 
-// start gives a plan its runner. If the virtual clock fails, it plans anew for real time. noClock says why a
-// search on real servers runs in real time.
-func (o Options) start(ctx context.Context, site *site, plan *search.Search) (noClock string, err error) {
+// start gives a plan its runner. If the virtual clock fails, inRealTime plans anew. noClock says why a search on real
+// servers runs in real time. If the plan asks for real time itself, that reason is ownReason.
+func (o Options) start(ctx context.Context, site *site, plan *search.Search, ownReason string, inRealTime func() (search.Search, error)) (noClock string, err error) {
 	if err := site.equip(ctx, plan, o.Jobs); err != nil || site.pool == nil {
 		return "", err
 	}
-	noClock = "--clock real asks for that"
+	noClock = ownReason
 	if !plan.Subject.InRealTime() {
 		trouble := site.pool.CheckClock(ctx)
 		if trouble == nil || ctx.Err() != nil {
@@ -21,7 +21,7 @@ func (o Options) start(ctx context.Context, site *site, plan *search.Search) (no
 		}
 		noClock = trouble.Error()
 	}
-	*plan, err = o.planInRealTime()
+	*plan, err = inRealTime()
 	if err != nil {
 		return "", err
 	}
@@ -31,19 +31,11 @@ func (o Options) start(ctx context.Context, site *site, plan *search.Search) (no
 // planAnew is like start for the subject of a saved run. It keeps the clock of that run, if this machine has it.
 func (o Options) planAnew(ctx context.Context, s *site, saved stepping.Subject) (plan search.Search, noClock string, err error) {
 	plan = search.Anew(saved, o.jobs(saved))
-	if err := s.equip(ctx, &plan, o.Jobs); err != nil || s.pool == nil {
-		return plan, "", err
-	}
-	if saved.InRealTime() {
-		return plan, "the saved run did so", nil
-	}
-	trouble := s.pool.CheckClock(ctx)
-	if trouble == nil || ctx.Err() != nil {
-		return plan, "", nil
-	}
-	saved.Clock = ""
-	plan = search.Anew(saved, o.jobs(saved))
-	return plan, trouble.Error(), s.equip(ctx, &plan, o.Jobs)
+	noClock, err = o.start(ctx, s, &plan, "the saved run did so", func() (search.Search, error) {
+		saved.Clock = ""
+		return search.Anew(saved, o.jobs(saved)), nil
+	})
+	return plan, noClock, err
 }
 
 // planInRealTime keeps the lease and the timeouts that the lock has on the virtual clock. If that lease is a

@@ -101,7 +101,7 @@ func Search(ctx context.Context, o Options) (*Result, error) {
 		return nil, err
 	}
 	defer site.close()
-	noClock, err := o.start(ctx, site, &plan)
+	noClock, err := o.start(ctx, site, &plan, "--clock real asks for that", o.planInRealTime)
 	if err != nil {
 		return nil, err
 	}

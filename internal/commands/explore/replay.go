@@ -193,9 +193,7 @@ func FindingOf(saved *results.Search) string { return search.FindingID(saved.Fin
 // addNear adds the result of the search near the saved schedule, which has this number of deviations. Only
 // a complete search that has reached them can show that the bug is gone.
 func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error {
-	for _, l := range near.Levels {
-		r.Near += l.Ran
-	}
+	r.Near = near.Sum().Ran
 	r.Doubt = ""
 	for _, c := range near.Faults() {
 		if saved.is(causeOf(c)) {

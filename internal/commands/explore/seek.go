@@ -60,10 +60,7 @@ func (o Options) seek(ctx context.Context, subject stepping.Subject, saved *resu
 }
 
 func (s *Sought) add(found *search.Report, saved savedBug) error {
-	s.Ran = found.Callers.Ran
-	for _, l := range found.Levels {
-		s.Ran += l.Ran
-	}
+	s.Ran = found.Sum().Ran
 	if faults := found.Faults(); len(faults) > 0 {
 		return s.showCase(faults[0], saved)
 	}

@@ -14,9 +14,7 @@ import (
 // Answer says in one sentence what the search has tried and found.
 func (r *Report) Answer() string {
 	var parts []string
-	faulty := r.Callers.Faulty
 	for depth, l := range r.Levels {
-		faulty += l.Faulty
 		uneventfulStart := depth == 0 && len(r.Levels) > 1 && l.Faulty == 0 && r.Complete(0)
 		if uneventfulStart {
 			continue
@@ -37,7 +35,7 @@ func (r *Report) Answer() string {
 	}
 	switch r.ExitCode() {
 	case results.ExitUnexpected:
-		return fmt.Sprintf("Ran %s. In all, %s showed a bug. Set-up: %s.", strings.Join(parts, ", and "), number(faulty), scope)
+		return fmt.Sprintf("Ran %s. In all, %s showed a bug. Set-up: %s.", strings.Join(parts, ", and "), number(r.Sum().Faulty), scope)
 	case results.ExitInconclusive:
 		if r.suspicions() != nil {
 			return fmt.Sprintf("INCONCLUSIVE: a command looks wrong, but did no harm in %s. Set-up: %s.", strings.Join(parts, ", and in "), scope)
@@ -110,12 +108,7 @@ func (r *Report) scope() string {
 
 // Notes counts the schedules, and explains the gaps.
 func (r *Report) Notes() []string {
-	var sum results.Level
-	for _, l := range r.Levels {
-		add(&sum, l)
-	}
-	all := sum
-	add(&all, r.Callers.Level)
+	sum, all := sumOf(r.Levels...), r.Sum()
 	notes := []string{fmt.Sprintf("In total, %s ran in %.1f s.", counted(all.Ran, "test case"), r.Took)}
 	if len(r.Levels) > 1 && r.Levels[0].Ran > 0 {
 		notes[0] += " chaos injected no fault into " + number(r.Levels[0].Ran) + " of them."
@@ -176,11 +169,17 @@ func (r *Report) acceptedNotes() (notes []string) {
 	return notes
 }
 
-func add(to *results.Level, l results.Level) {
-	*to = results.Level{
-		Ran: to.Ran + l.Ran, Faulty: to.Faulty + l.Faulty, Accepted: to.Accepted + l.Accepted,
-		Diverged: to.Diverged + l.Diverged, Unclear: to.Unclear + l.Unclear, NotRun: to.NotRun + l.NotRun,
+// Sum counts the schedules of all levels, and those of the generated callers.
+func (r *Report) Sum() results.Level { return sumOf(sumOf(r.Levels...), r.Callers.Level) }
+
+func sumOf(levels ...results.Level) (sum results.Level) {
+	for _, l := range levels {
+		sum = results.Level{
+			Ran: sum.Ran + l.Ran, Faulty: sum.Faulty + l.Faulty, Accepted: sum.Accepted + l.Accepted,
+			Diverged: sum.Diverged + l.Diverged, Unclear: sum.Unclear + l.Unclear, NotRun: sum.NotRun + l.NotRun,
+		}
 	}
+	return sum
 }
 
 // ProgressWords describes a level that is under way.

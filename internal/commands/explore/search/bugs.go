@@ -2,7 +2,6 @@ package search
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -12,7 +11,6 @@ import (
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
-	"lockchaos/internal/text/redact"
 )
 
 // groups returns the faults of each bug, the worst bug first. The first case of a group tells it best. A search
@@ -118,23 +116,15 @@ func (r *Report) remedy(group []Case) string {
 // Title names the lock with the settings on which its bugs depend.
 func (r *Report) Title() string {
 	s := r.Subject
-	words := []string{cmp.Or(scenario.Lock{Command: s.Command}.Title(), s.Name), r.leaseWords()}
-	if s.Nodes > 1 {
-		words = append(words, counted(s.Nodes, "node"))
-	}
-	if s.Replica {
-		words = append(words, "a replica")
-	}
 	library, _ := libraries.OfCommand(s.Command) // the search has checked it
-	timeouts := "default timeouts"
-	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
-		if name != stepping.OwnTimeouts {
-			words = append(words, name+"="+library.Spell(name, redact.Settings(s.Command, s.Options)[name]))
-			timeouts = "otherwise defaults"
-		}
-	}
-	if s.Options[stepping.OwnTimeouts] != nil && r.ShortLease == 0 {
-		words = append(words, timeouts)
+	words := []string{cmp.Or(scenario.Lock{Command: s.Command}.Title(), s.Name), r.leaseWords()}
+	words = append(words, settingWords(s, library.Spell)...)
+	switch {
+	case s.Options[stepping.OwnTimeouts] == nil || r.ShortLease != 0:
+	case len(s.Options) == 1:
+		words = append(words, "default timeouts")
+	default:
+		words = append(words, "otherwise defaults")
 	}
 	return strings.Join(words, ", ")
 }

@@ -26,7 +26,7 @@ type Callers struct {
 }
 
 func (c *Callers) add(o Callers) {
-	add(&c.Level, o.Level)
+	c.Level = sumOf(c.Level, o.Level)
 	c.Programs, c.Cut, c.Doubt = c.Programs+o.Programs, c.Cut || o.Cut, cmp.Or(c.Doubt, o.Doubt)
 }
 
@@ -108,6 +108,6 @@ func (s *search) setOf(numbers []int) *level {
 // runSet runs a set of callers alone. It reports whether it came to the end.
 func (s *search) runSet(ctx context.Context, set *level) bool {
 	s.runLevels(ctx, []*level{set})
-	add(&s.report.Callers.Level, set.Level)
+	s.report.Callers.add(Callers{Level: set.Level})
 	return !set.cutShort
 }

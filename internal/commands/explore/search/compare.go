@@ -118,9 +118,6 @@ func (r *Report) cutShort() string {
 }
 
 // neededLevels sums the levels that a verdict needs.
-func (r *Report) neededLevels() (sum results.Level) {
-	for _, l := range r.Levels[:min(len(r.Levels), verdictDepth+1)] {
-		add(&sum, l)
-	}
-	return sum
+func (r *Report) neededLevels() results.Level {
+	return sumOf(r.Levels[:min(len(r.Levels), verdictDepth+1)]...)
 }

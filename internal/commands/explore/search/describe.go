@@ -54,6 +54,15 @@ func (r *Report) Heading() *results.Result {
 	if lock := (scenario.Lock{Command: s.Command}); lock.Title() != "" {
 		words[0] = lock.Family()
 	}
+	words = append(words, settingWords(s, func(_ string, value any) string { return fmt.Sprint(value) })...)
+	if r.Only != nil {
+		words = append(words, "only "+strings.Join(slices.Sorted(slices.Values(r.Only)), " "))
+	}
+	return &results.Result{Kind: results.KindExplore, Subject: strings.Join(words, ", "), World: s.World, Shard: r.Shard, Started: r.Started}
+}
+
+// settingWords names the servers of a subject, and its options. spell writes the value of an option.
+func settingWords(s stepping.Subject, spell func(name string, value any) string) (words []string) {
 	if s.Nodes > 1 {
 		words = append(words, counted(s.Nodes, "node"))
 	}
@@ -62,11 +71,8 @@ func (r *Report) Heading() *results.Result {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
 		if name != stepping.OwnTimeouts {
-			words = append(words, fmt.Sprintf("%s=%v", name, redact.Settings(s.Command, s.Options)[name]))
+			words = append(words, name+"="+spell(name, redact.Settings(s.Command, s.Options)[name]))
 		}
 	}
-	if r.Only != nil {
-		words = append(words, "only "+strings.Join(slices.Sorted(slices.Values(r.Only)), " "))
-	}
-	return &results.Result{Kind: results.KindExplore, Subject: strings.Join(words, ", "), World: s.World, Shard: r.Shard, Started: r.Started}
+	return words
 }

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/commands/explore/cause"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/text/lists"
 )
 
 // level is the state of the search for one number of deviations.
@@ -116,10 +117,7 @@ func (s *search) showProgress(levels []*level) {
 	if s.Progress == nil {
 		return
 	}
-	var sum results.Level
-	for _, l := range levels {
-		add(&sum, l.Level)
-	}
+	sum := sumOf(lists.Map(levels, func(l *level) results.Level { return l.Level })...)
 	depth := levels[0].depth
 	if levels[0].generated {
 		depth = CallersDepth

@@ -147,7 +147,7 @@ func (r *Report) join(s *Shard, absent []int) {
 	}
 	for depth := 1; depth < len(absent); depth++ {
 		if depth < len(s.Levels) {
-			add(&r.Levels[depth], s.Levels[depth])
+			r.Levels[depth] = sumOf(r.Levels[depth], s.Levels[depth])
 		}
 		if depth < len(s.Levels) || s.Exhausted {
 			absent[depth]--
