@@ -15,6 +15,7 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // Replayed is a saved schedule that has run again.
@@ -199,9 +200,7 @@ func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error
 		if saved.is(causeOf(c)) {
 			return r.showCase(c, saved)
 		}
-		if !slices.Contains(r.Others, c.Bug) {
-			r.Others = append(r.Others, c.Bug)
-		}
+		r.Others = lists.AppendNew(r.Others, c.Bug)
 	}
 	switch {
 	case near.Complete(depth) && depth < len(near.Levels) && near.Levels[depth].Ran > 0:

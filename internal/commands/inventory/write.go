@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
 	"lockchaos/internal/text/redact"
@@ -138,7 +139,7 @@ func (l *Lock) row(line int) string {
 	if l.ttl.text != "" {
 		facts[2] = "TTL " + l.ttl.text
 	}
-	return place + ": " + strings.Join(slices.DeleteFunc(facts, func(fact string) bool { return fact == "" }), ", ") + ": " + l.Code
+	return place + ": " + strings.Join(lists.NonZero(facts...), ", ") + ": " + l.Code
 }
 
 // notes returns what was searched and skipped, and some advice.

@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
 	"lockchaos/internal/protocol/pgwire"
+	"lockchaos/internal/text/lists"
 )
 
 // This file explains an advisory lock that stays. PostgreSQL counts how often a session has locked a key, and frees
@@ -72,12 +73,7 @@ func (t *Trace) endOfCall(c *command) *history.Event {
 	if c.answer == nil {
 		return nil
 	}
-	rest := t.events[c.answer.Seq-1:]
-	i := slices.IndexFunc(rest, func(e *history.Event) bool { return e.Kind == history.Return && e.Host == c.Host && !e.Waits })
-	if i < 0 {
-		return nil
-	}
-	return rest[i]
+	return lists.Find(t.events[c.answer.Seq-1:], c.endsCall)
 }
 
 // abandoned returns the first command that got the lock after its client had stopped waiting for the reply, or nil.

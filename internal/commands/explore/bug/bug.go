@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/prose"
 )
 
 // Rule is the number of a rule, from 1. It is 0 if we could not tell.
@@ -38,7 +39,7 @@ func (r Rule) Broken() string {
 	if r < 1 || int(r) > len(rules) {
 		return ""
 	}
-	return fmt.Sprintf("%s (rule %d of a correct lock).", strings.TrimSuffix(sentence(rules[r-1].words), "."), r)
+	return fmt.Sprintf("%s (rule %d of a correct lock).", prose.Capital(rules[r-1].words), r)
 }
 
 // Test is the result of a run in which the step of a breach has no effect.

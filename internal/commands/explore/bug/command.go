@@ -105,6 +105,11 @@ func (c *command) removes() bool { return c.Kind == effect.Removed }
 // until returns the end of the lease that a command has set, or 0 if it has none.
 func (c *command) until() time.Duration { return c.Change.Change.Until }
 
+// endsCall reports whether an event returns to the host of a command, and is not only the end of one try.
+func (c *command) endsCall(e *history.Event) bool {
+	return e.Kind == history.Return && e.Host == c.Host && !e.Waits
+}
+
 // isLate reports whether a command ran after its call had returned.
 func (c *command) isLate() bool { return happened(c.answer, c.After) }
 

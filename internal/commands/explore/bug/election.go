@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/commands/explore/effect"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // campaignFailure is a broken rule of an election, with the commands that explain it.
@@ -166,13 +167,10 @@ func (x campaignFailure) endlessOverlap() breach {
 
 // renewalOfOthersLease returns the first renewal with which one of two leaders has changed the lease of the other, or nil.
 func (x campaignFailure) renewalOfOthersLease() *command {
-	for _, c := range x.writes {
+	return lists.Find(x.writes, func(c *command) bool {
 		inOverlap := x.From.Seq <= c.After && c.After < x.To.Seq
-		if inOverlap && c.Host == x.Host.Name && c.Call == stepping.Renewal && c.taker != nil && c.taker.Host == x.Other.Name {
-			return c
-		}
-	}
-	return nil
+		return inOverlap && c.Host == x.Host.Name && c.Call == stepping.Renewal && c.taker != nil && c.taker.Host == x.Other.Name
+	})
 }
 
 // fellSilent reports whether a leader had renewed until a fault broke its connection, and never since.

@@ -7,6 +7,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // Failure is a finding with the trace that shows it.
@@ -28,11 +29,7 @@ func (t *Trace) Failure(f *checker.Finding) *Failure {
 		x.end = max(x.end, x.LateRefusal())
 	}
 	x.ran = slices.DeleteFunc(slices.Clone(t.writes), func(c *command) bool { return c.After > x.end })
-	for _, op := range f.Grants {
-		if h := t.holdOf(op); h != nil {
-			x.parties = append(x.parties, h)
-		}
-	}
+	x.parties = lists.NonZero(lists.Map(f.Grants, t.holdOf)...)
 	return x
 }
 

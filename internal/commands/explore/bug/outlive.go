@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 )
 
 // Rule 3: nothing outlives its hold. A failed acquire, a dead client and a release leave no lock and no renewals.
@@ -103,13 +104,8 @@ func (x *Failure) leftByAcquire(c *command) []breach {
 
 // sentAfter returns the first command that a host has sent after its exit, or nil. exit may be nil.
 func (t *Trace) sentAfter(exit *history.Event) *command {
-	for _, c := range t.commands {
-		// A dead host in a kept process is only cut off. It still sends commands, but they never run.
-		if exit != nil && c.Host == exit.Host && c.SentAt > exit.T && c.Ran {
-			return c
-		}
-	}
-	return nil
+	// A dead host in a kept process is only cut off. It still sends commands, but they never run.
+	return lists.Find(t.commands, func(c *command) bool { return exit != nil && c.Host == exit.Host && c.SentAt > exit.T && c.Ran })
 }
 
 // leftByDeath reports a host that has died while it had or wanted the lock.
@@ -206,14 +202,11 @@ func (x *Failure) idleRelease() *history.Event {
 // the renewal for a live hold.
 func (x *Failure) renewalAfterRelease() *command {
 	starved := x.unrenewed()
-	for _, c := range x.commands {
+	return lists.Find(x.commands, func(c *command) bool {
 		blocks := x.is(checker.Wedge) && c.SentAt > x.At
 		replaces := starved != nil && c.Client == starved.client && c.SentAt > starved.grant.T
-		if c.renews && (blocks || replaces) && x.namesOnlyReleased(c) {
-			return c
-		}
-	}
-	return nil
+		return c.renews && (blocks || replaces) && x.namesOnlyReleased(c)
+	})
 }
 
 func (t *Trace) namesOnlyReleased(c *command) (names bool) {

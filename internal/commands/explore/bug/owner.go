@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"lockchaos/internal/commands/explore/effect"
-	"lockchaos/internal/history"
 	"lockchaos/internal/text/lazy"
 )
 
@@ -70,10 +69,7 @@ func (c *command) repeats(take *command) bool {
 
 // isSameCall reports whether one call has sent two commands. The history splits an acquire that waits into its tries.
 func (t *Trace) isSameCall(a, b *command) bool {
-	endsCall := func(e *history.Event) bool {
-		return e.Kind == history.Return && e.Host == a.Host && !e.Waits
-	}
-	return a.Host == b.Host && !slices.ContainsFunc(t.events[min(a.Sent, b.Sent):max(a.Sent, b.Sent)], endsCall)
+	return a.Host == b.Host && !slices.ContainsFunc(t.events[min(a.Sent, b.Sent):max(a.Sent, b.Sent)], a.endsCall)
 }
 
 // passesOwner holds if a script has got the owner value of the hold that it has hit.

@@ -8,6 +8,7 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/lists"
 )
 
 // toDo says what the code must do, and not why it fails, because the trace does not show the code.
@@ -242,9 +243,7 @@ func Join(all []Advice, server string) string {
 	var sentences []string
 	for _, a := range all {
 		for s := range strings.SplitAfterSeq(byServer.ReplaceAllString(string(a), choice), ". ") {
-			if s = strings.TrimSpace(s); s != "" && !slices.Contains(sentences, s) {
-				sentences = append(sentences, s)
-			}
+			sentences = lists.AppendNew(sentences, strings.TrimSpace(s))
 		}
 	}
 	return strings.Join(sentences, " ")

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 )
 
 // Trigger is what a schedule took to show a bug.
@@ -121,12 +122,10 @@ func triggerOf(hits []stepping.Hit, describe func(stepping.Hit, string) string) 
 }
 
 // hits returns the deviations before the harm, and the like things that the programs have planned.
-func (x *Failure) hits() (all []stepping.Hit) {
-	for _, h := range x.Hits {
-		if h.At <= x.events[x.end-1].T || x.Hangs() { // the finding of a hang has only the start of the call
-			all = append(all, h)
-		}
-	}
+func (x *Failure) hits() []stepping.Hit {
+	all := lists.Where(x.Hits, func(h stepping.Hit) bool {
+		return h.At <= x.events[x.end-1].T || x.Hangs() // the finding of a hang has only the start of the call
+	})
 	has := func(kind stepping.Kind) bool {
 		return slices.ContainsFunc(all, func(h stepping.Hit) bool { return h.Kind == kind })
 	}

@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/commands/explore/effect"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/prose"
 )
 
 var subjectWords = map[string]string{
@@ -83,8 +84,8 @@ func (t *Trace) tellCall(answer *history.Event) string {
 // sentence adds the capital and the full stop. The name of a host keeps its small letter.
 func sentence(words string) string {
 	beginsWith := func(host string) bool { return strings.HasPrefix(words, host) }
-	if words != "" && !slices.ContainsFunc(stepping.HostNames[:], beginsWith) {
-		words = strings.ToUpper(words[:1]) + words[1:]
+	if !slices.ContainsFunc(stepping.HostNames, beginsWith) {
+		words = prose.Capital(words)
 	}
 	return strings.TrimSuffix(words, ".") + "."
 }

@@ -8,6 +8,7 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -152,14 +153,8 @@ func (r *Report) Notes() []string {
 
 // acceptedNotes names the accepted causes that showed, and those that did not.
 func (r *Report) acceptedNotes() (notes []string) {
-	var shown, gone []string
-	for _, name := range r.Accept {
-		if r.hasName(name) {
-			shown = append(shown, name)
-		} else {
-			gone = append(gone, name)
-		}
-	}
+	shown := lists.Where(r.Accept, r.hasName)
+	gone := lists.Where(r.Accept, func(name string) bool { return !r.hasName(name) })
 	if shown != nil {
 		notes = append(notes, "Accepted, and still there: "+strings.Join(shown, ", ")+".")
 	}

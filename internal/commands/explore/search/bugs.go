@@ -11,39 +11,32 @@ import (
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // groups returns the faults of each bug, the worst bug first. The first case of a group tells it best. A search
 // of d22906e1 has no bugs.
-func (r *Report) groups() (all [][]Case) {
-	for _, c := range r.Faults() {
-		switch i := slices.IndexFunc(all, func(group []Case) bool { return group[0].Bug == c.Bug }); {
-		case c.Bug == "":
-		case i < 0:
-			all = append(all, []Case{c})
-		default:
-			all[i] = append(all[i], c)
-		}
-	}
-	return all
+func (r *Report) groups() []lists.Group[string, Case] {
+	named := lists.Where(r.Faults(), func(c Case) bool { return c.Bug != "" })
+	return lists.GroupBy(named, func(c Case) string { return c.Bug })
 }
 
 // Bugs groups the causes by their first wrong step.
 func (r *Report) Bugs() (all []results.Bug) {
 	for _, group := range r.groups() {
-		first := group[0]
+		first := group.Items[0]
 		b := results.Bug{
-			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(group),
+			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(group.Items),
 			Accepted: first.Accepted, Known: first.Known, Run: r.key(first).Scenario,
 		}
 		b.File, b.Line, b.Function = stepping.SplitSource(first.Source)
-		for _, c := range group {
+		for _, c := range group.Items {
 			b.Count += c.Count
 			b.Causes = append(b.Causes, c.Cause)
 			b.Triggers = union(b.Triggers, c.Triggers)
 			b.Harms = union(b.Harms, []string{string(c.Harm)})
 		}
-		if worst := slices.MinFunc(group, byHarm); worst.Harm != first.Harm && !worst.Accepted {
+		if worst := slices.MinFunc(group.Items, byHarm); worst.Harm != first.Harm && !worst.Accepted {
 			b.Summary += " With " + worst.Trigger.Kind + ", the harm is worse: " + string(worst.Harm) + "."
 		}
 		all = append(all, b)
@@ -81,7 +74,7 @@ func (c Case) summary() string {
 	note(c.Test == bug.Unclear && c.Step != 0, "There may be other causes too.")
 	note(c.Harm == cause.NotShown, "The only evidence is the content of the lock's key, which we may have misread.")
 	note(c.Unrepeated, "This test case was not repeated in new processes.")
-	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+	return strings.Join(lists.NonZero(sentences...), " ")
 }
 
 func union[T cmp.Ordered](a, b []T) []T {

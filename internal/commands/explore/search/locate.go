@@ -19,7 +19,7 @@ const Chances = 8
 // decides nothing. It replaces the saved one only if it shows the same bug with the same harm.
 func (s Search) Locate(ctx context.Context, r *Report) {
 	for _, group := range r.groups() {
-		c := &r.Cases[r.find(group[0].pair())]
+		c := &r.Cases[r.find(group.Items[0].pair())]
 		plain := Job{Job: stepping.Job{Schedule: c.Schedule, Phase: c.Phase, Trace: true}, Warm: c.Warm}
 		marked := plain
 		marked.Sources = true

@@ -90,7 +90,7 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 		}
 		parts, cases, depths = append(parts, s), append(cases, s.Cases...), max(depths, len(s.Levels))
 	}
-	slices.SortStableFunc(cases, func(a, b Case) int { return cmp.Or(a.Harm.Rank()-b.Harm.Rank(), a.Depth()-b.Depth()) })
+	slices.SortStableFunc(cases, func(a, b Case) int { return cmp.Or(byHarm(a, b), a.Depth()-b.Depth()) })
 	for _, c := range cases {
 		if !r.has(c) {
 			c.Count = 0

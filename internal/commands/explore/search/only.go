@@ -60,10 +60,8 @@ func (s selection) hasCallers() bool { return s.numbers != nil || s.hasSituation
 
 // callerNumbers returns the selected callers. The fixed set has this size.
 func (s selection) callerNumbers(size int) []int {
-	all := slices.Clone(s.numbers)
-	if s.hasSituation(allCallers) {
-		all = append(all, stepping.Span(1, size+1)...)
+	if !s.hasSituation(allCallers) {
+		size = 0
 	}
-	slices.Sort(all)
-	return slices.Compact(all)
+	return union(s.numbers, stepping.Span(1, size+1))
 }

@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/commands/explore/cause"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // Runner runs schedules, several at a time. A job with a trace runs in new processes.
@@ -153,12 +154,4 @@ func (o *Outcome) shows(p pair) (cause.Cause, bool) {
 }
 
 // keep removes the other causes.
-func (o *Outcome) keep(wanted func(cause.Cause) bool) {
-	var left []cause.Cause
-	for _, c := range o.Faults {
-		if wanted(c) {
-			left = append(left, c)
-		}
-	}
-	o.Faults = left
-}
+func (o *Outcome) keep(wanted func(cause.Cause) bool) { o.Faults = lists.Where(o.Faults, wanted) }

@@ -153,7 +153,7 @@ func (r *Report) Faults() []Case {
 	faults := slices.DeleteFunc(slices.Clone(r.Cases), func(c Case) bool { return c.Finding == "" || r.isSuspicion(c) })
 	slices.SortFunc(faults, func(a, b Case) int {
 		return cmp.Or(
-			lastIf(a.Accepted, b.Accepted), lastIf(a.isLimit(), b.isLimit()), lastIf(a.Identity().IsCommon(), b.Identity().IsCommon()),
+			lastIf(a.Accepted, b.Accepted), lastIf(a.Known.IsLimit(), b.Known.IsLimit()), lastIf(a.Identity().IsCommon(), b.Identity().IsCommon()),
 			lastIf(!a.Harm.IsDaily(a.Trigger), !b.Harm.IsDaily(b.Trigger)),
 			a.Harm.Rank()-b.Harm.Rank(), lastIf(a.Unrepeated, b.Unrepeated), lastIf(!a.Shrunk, !b.Shrunk), a.Trigger.Rarity-b.Trigger.Rarity,
 			a.Depth()-b.Depth(), rank(a)-rank(b), strings.Compare(a.Cause, b.Cause), strings.Compare(a.Bug, b.Bug),
@@ -161,8 +161,6 @@ func (r *Report) Faults() []Case {
 	})
 	return faults
 }
-
-func (c Case) isLimit() bool { return c.Known.IsLimit() }
 
 // lastIf orders false before true.
 func lastIf(a, b bool) int {

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"lockchaos/internal/commands/explore/bug"
-	"lockchaos/internal/commands/explore/cause"
 )
 
 // tally counts the schedules of a cause.
@@ -19,7 +18,7 @@ type tally struct {
 // Otherwise the counts would depend on which schedule ended first. A cause with no other schedules is left to foldDistant.
 func (s *search) moveDistant() {
 	for p, t := range s.tallies {
-		stem := s.tallies[pair{cause.Stem(p.cause), p.bug}]
+		stem := s.tallies[p.stem()]
 		if stem != nil && t.distant < t.count {
 			stem.count += t.distant
 			t.count -= t.distant

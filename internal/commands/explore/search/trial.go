@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/internal/commands/explore/cause"
 	"lockchaos/internal/commands/explore/stepping"
+	"lockchaos/internal/text/lists"
 )
 
 // Remains returns what is left of a case on a changed lock: its harm, whoever is to blame now, or else its bug. It
@@ -68,18 +69,12 @@ func (plan Search) atOtherCommands(ctx context.Context, s stepping.Schedule, res
 
 // placesFor returns the offered deviations of the same kind in the same call. If there are none, any call will do.
 func placesFor(saved stepping.Deviation, offered []stepping.Deviation) []stepping.Deviation {
-	var inCall, elsewhere []stepping.Deviation
-	for _, d := range offered {
-		switch {
-		case d.Kind != saved.Kind:
-		case d.Host == saved.Host && d.Act == saved.Act && d.Try == saved.Try:
-			inCall = append(inCall, d)
-		default:
-			elsewhere = append(elsewhere, d)
-		}
-	}
+	ofKind := lists.Where(offered, func(d stepping.Deviation) bool { return d.Kind == saved.Kind })
+	inCall := lists.Where(ofKind, func(d stepping.Deviation) bool {
+		return d.Host == saved.Host && d.Act == saved.Act && d.Try == saved.Try
+	})
 	if inCall == nil {
-		return elsewhere
+		return ofKind
 	}
 	return inCall
 }

@@ -155,7 +155,7 @@ func (c *conn) Run(command []string) (reply []byte, err error) {
 	if s.subject.Replica && !s.lags && strings.EqualFold(command[0], "WAIT") {
 		patience = s.ackLimit()
 	}
-	if err == nil && mayBlock && c.answered(patience) {
+	if err == nil && mayBlock && readable(c.fromServer.fd, patience) {
 		reply, err = c.receive()
 	}
 	local.HideObserver(reply)
@@ -189,8 +189,17 @@ func (s *stage) control(node int) *conn {
 	return s.controls[node]
 }
 
-func (c *conn) answered(within time.Duration) bool {
-	n, _ := unix.Poll([]unix.PollFd{{Fd: c.fromServer.fd, Events: unix.POLLIN}}, int(within.Milliseconds())) // after an error, the reply comes as a push
+// closeControl ends our own connection to a node whose server is about to end.
+func (s *stage) closeControl(node int) {
+	if c := s.controls[node]; c != nil {
+		c.Close()
+		s.controls[node] = nil
+	}
+}
+
+// readable waits until a socket has bytes. After an error it reports false, so the caller reads them later.
+func readable(fd int32, within time.Duration) bool {
+	n, _ := unix.Poll([]unix.PollFd{{Fd: fd, Events: unix.POLLIN}}, int(within.Milliseconds()))
 	return n > 0
 }
 

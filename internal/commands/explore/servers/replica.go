@@ -40,11 +40,8 @@ func (s *stage) Lag(on bool) error {
 
 func (s *stage) TakeOver() error {
 	master, replica := s.serverAt(0), s.serverAt(1)
-	for node, c := range s.controls {
-		if c != nil {
-			c.Close()
-			s.controls[node] = nil
-		}
+	for node := range s.controls {
+		s.closeControl(node)
 	}
 	_, crashed := s.cluster.CrashNode(s.ctx, master)
 	_, promoted := s.cluster.Command(s.ctx, replica, "REPLICAOF", "NO", "ONE")

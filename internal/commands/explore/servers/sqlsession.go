@@ -15,7 +15,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
-	"golang.org/x/sys/unix"
 
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/protocol/pglogin"
@@ -179,7 +178,7 @@ func (x *session) exchange(messages []byte) ([]byte, error) {
 	_, err := x.socket.Write(messages)
 	for began := time.Now(); err == nil && x.waiting; {
 		switch {
-		case x.readable(3 * time.Millisecond):
+		case readable(x.fd, 3*time.Millisecond):
 			err = x.read()
 		case x.user != nil && x.isBlocked():
 			return nil, nil
@@ -188,11 +187,6 @@ func (x *session) exchange(messages []byte) ([]byte, error) {
 		}
 	}
 	return append([]byte{}, x.take()...), err
-}
-
-func (x *session) readable(within time.Duration) bool {
-	n, _ := unix.Poll([]unix.PollFd{{Fd: x.fd, Events: unix.POLLIN}}, int(within.Milliseconds())) // after an error, the caller asks again
-	return n > 0
 }
 
 func (x *session) isBlocked() bool {

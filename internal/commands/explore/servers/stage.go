@@ -167,10 +167,7 @@ func (s *stage) Dial(node int) stepping.Conn { return &conn{stage: s, node: node
 // Restart restarts the nodes side by side, because leases go on meanwhile.
 func (s *stage) Restart(nodes []int) error {
 	for _, node := range nodes {
-		if c := s.controls[node]; c != nil {
-			c.Close()
-			s.controls[node] = nil
-		}
+		s.closeControl(node)
 	}
 	return concurrent.Each(nodes, func(node int) error {
 		_, err := s.cluster.CrashNode(s.ctx, stepping.NodeNames[node])

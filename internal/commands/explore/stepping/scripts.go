@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/internal/protocol/rediscmd"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/lists"
 )
 
 // script is a Lua script. Its shape lists the commands that it calls.
@@ -34,9 +35,7 @@ func scriptOf(text string) *script {
 	}
 	var calls []string
 	for _, match := range scriptCall.FindAllStringSubmatch(text, -1) {
-		if name := strings.ToUpper(match[1]); !slices.Contains(calls, name) {
-			calls = append(calls, name)
-		}
+		calls = lists.AppendNew(calls, strings.ToUpper(match[1]))
 	}
 	scripts[text] = &script{text, rediscmd.Digest(text), "EVAL{" + strings.Join(calls, " ") + "}"}
 	return scripts[text]

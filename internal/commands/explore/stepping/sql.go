@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/lists"
 )
 
 // sql is the dialect of PostgreSQL. A step is all that a client sends before it waits for a reply: mostly one
@@ -79,9 +80,7 @@ func (d sql) line(m *command) string {
 	}
 	var columns []string
 	for _, condition := range sqlCondition.FindAllStringSubmatch(text, -1) {
-		if column := strings.ToLower(condition[1]); !slices.Contains(columns, column) {
-			columns = append(columns, column)
-		}
+		columns = lists.AppendNew(columns, strings.ToLower(condition[1]))
 	}
 	if columns != nil {
 		words = append(words, "WHERE", strings.Join(columns, ", "))

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"lockchaos/internal/protocol/pgwire"
+	"lockchaos/internal/text/plural"
 )
 
 // EachMessage calls f for each whole message of PostgreSQL in b, and returns the rest.
@@ -76,12 +77,8 @@ func readSQLReply(reply []byte) (r sqlReply) {
 func hasCount(tag string) bool { return strings.ContainsAny(tag, "0123456789") }
 
 func rowWords(tag string) string {
-	switch rows := pgconn.NewCommandTag(tag).RowsAffected(); {
-	case !hasCount(tag):
+	if !hasCount(tag) {
 		return tag
-	case rows == 1:
-		return "1 row"
-	default:
-		return fmt.Sprintf("%d rows", rows)
 	}
+	return plural.Count(pgconn.NewCommandTag(tag).RowsAffected(), "row")
 }
