@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -141,7 +142,7 @@ func (x *Comparison) Headline() string {
 
 // problems has a sentence for each kind of new failure, and for each gap.
 func (x *Comparison) problems() (words []string) {
-	unexpected := len(slices.DeleteFunc(slices.Clone(x.Changed[:x.New]), (*Change).newlyViolated))
+	unexpected := x.New - lists.Count(x.Changed[:x.New], (*Change).newlyViolated)
 	if n := len(x.Failures) - unexpected; n > 0 {
 		words = append(words, "NEWLY BROKEN: "+count(n, wordsOf[x.pairing].failure)+".")
 	}

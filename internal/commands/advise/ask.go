@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"lockchaos/internal/text/lists"
 )
 
 const (
@@ -46,12 +48,7 @@ func (p Person) Lead(given map[string]string) (advice string, fit []Case, err er
 			}
 		}
 		if answer == q.Ends {
-			for _, c := range Cases {
-				if c.Question == q.Flag {
-					fit = append(fit, c)
-				}
-			}
-			return q.Then, fit, nil
+			return q.Then, lists.Where(Cases, func(c Case) bool { return c.Question == q.Flag }), nil
 		}
 	}
 	return Otherwise, nil, nil
@@ -87,10 +84,5 @@ func (p Person) ask(text string, allowed ...string) (string, error) {
 // pick returns the allowed answer that starts with the given text, or "".
 func pick(text string, allowed ...string) string {
 	text = strings.ToLower(strings.TrimSpace(text))
-	for _, a := range allowed {
-		if text != "" && strings.HasPrefix(a, text) {
-			return a
-		}
-	}
-	return ""
+	return lists.Find(allowed, func(a string) bool { return text != "" && strings.HasPrefix(a, text) })
 }

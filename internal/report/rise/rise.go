@@ -89,10 +89,5 @@ func (p Pair) tails() []float64 {
 // highestUpTo returns the chance that a pair gets a p-value of at most limit.
 func highestUpTo(tails []float64, limit float64) float64 {
 	const slack = 1 + 1e-9 // rounding errors must not make equal chances different
-	for _, chance := range tails {
-		if chance <= limit*slack {
-			return chance
-		}
-	}
-	return 0
+	return lists.Find(tails, func(chance float64) bool { return chance <= limit*slack })
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // crowd is the last part of a schedule for a semaphore: all hosts ask for a permit at once. While they take
@@ -28,12 +29,7 @@ func (a act) joinsCrowd() bool { return a.crowded && a.last }
 // answerInCrowd handles the result of an acquire. If a host is refused although a permit should be free,
 // the holders keep their permits for starveTicks, or until a host gets one.
 func (p *play) answerInCrowd(granted bool) {
-	holders := 0
-	for _, h := range p.hosts {
-		if h.grant != 0 && !h.dead && !h.lost {
-			holders++
-		}
-	}
+	holders := lists.Count(p.hosts, func(h *actor) bool { return h.grant != 0 && !h.dead && !h.lost })
 	switch {
 	case granted:
 		p.crowd.keepUntil = 0
