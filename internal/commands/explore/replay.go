@@ -15,6 +15,7 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // Replayed is a saved schedule that has run again.
@@ -193,17 +194,13 @@ func FindingOf(saved *results.Search) string { return search.FindingID(saved.Fin
 // addNear adds the result of the search near the saved schedule, which has this number of deviations. Only
 // a complete search that has reached them can show that the bug is gone.
 func (r *Replayed) addNear(near *search.Report, saved savedBug, depth int) error {
-	for _, l := range near.Levels {
-		r.Near += l.Ran
-	}
+	r.Near = near.Sum().Ran
 	r.Doubt = ""
 	for _, c := range near.Faults() {
 		if saved.is(causeOf(c)) {
 			return r.showCase(c, saved)
 		}
-		if !slices.Contains(r.Others, c.Bug) {
-			r.Others = append(r.Others, c.Bug)
-		}
+		r.Others = lists.AppendNew(r.Others, c.Bug)
 	}
 	switch {
 	case near.Complete(depth) && depth < len(near.Levels) && near.Levels[depth].Ran > 0:

@@ -2,7 +2,6 @@ package search
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -12,40 +11,32 @@ import (
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
-	"lockchaos/internal/text/redact"
+	"lockchaos/internal/text/lists"
 )
 
 // groups returns the faults of each bug, the worst bug first. The first case of a group tells it best. A search
 // of d22906e1 has no bugs.
-func (r *Report) groups() (all [][]Case) {
-	for _, c := range r.Faults() {
-		switch i := slices.IndexFunc(all, func(group []Case) bool { return group[0].Bug == c.Bug }); {
-		case c.Bug == "":
-		case i < 0:
-			all = append(all, []Case{c})
-		default:
-			all[i] = append(all[i], c)
-		}
-	}
-	return all
+func (r *Report) groups() []lists.Group[string, Case] {
+	named := lists.Where(r.Faults(), func(c Case) bool { return c.Bug != "" })
+	return lists.GroupBy(named, func(c Case) string { return c.Bug })
 }
 
 // Bugs groups the causes by their first wrong step.
 func (r *Report) Bugs() (all []results.Bug) {
 	for _, group := range r.groups() {
-		first := group[0]
+		first := group.Items[0]
 		b := results.Bug{
-			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(group),
+			Name: first.Bug, Rule: int(first.Rule), Summary: first.summary(), Harm: string(first.Harm), Takes: r.takes(first), Remedy: r.remedy(group.Items),
 			Accepted: first.Accepted, Known: first.Known, Run: r.key(first).Scenario,
 		}
 		b.File, b.Line, b.Function = stepping.SplitSource(first.Source)
-		for _, c := range group {
+		for _, c := range group.Items {
 			b.Count += c.Count
 			b.Causes = append(b.Causes, c.Cause)
 			b.Triggers = union(b.Triggers, c.Triggers)
 			b.Harms = union(b.Harms, []string{string(c.Harm)})
 		}
-		if worst := slices.MinFunc(group, byHarm); worst.Harm != first.Harm && !worst.Accepted {
+		if worst := slices.MinFunc(group.Items, byHarm); worst.Harm != first.Harm && !worst.Accepted {
 			b.Summary += " With " + worst.Trigger.Kind + ", the harm is worse: " + string(worst.Harm) + "."
 		}
 		all = append(all, b)
@@ -83,7 +74,7 @@ func (c Case) summary() string {
 	note(c.Test == bug.Unclear && c.Step != 0, "There may be other causes too.")
 	note(c.Harm == cause.NotShown, "The only evidence is the content of the lock's key, which we may have misread.")
 	note(c.Unrepeated, "This test case was not repeated in new processes.")
-	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+	return strings.Join(lists.NonZero(sentences...), " ")
 }
 
 func union[T cmp.Ordered](a, b []T) []T {
@@ -118,23 +109,15 @@ func (r *Report) remedy(group []Case) string {
 // Title names the lock with the settings on which its bugs depend.
 func (r *Report) Title() string {
 	s := r.Subject
-	words := []string{cmp.Or(scenario.Lock{Command: s.Command}.Title(), s.Name), r.leaseWords()}
-	if s.Nodes > 1 {
-		words = append(words, counted(s.Nodes, "node"))
-	}
-	if s.Replica {
-		words = append(words, "a replica")
-	}
 	library, _ := libraries.OfCommand(s.Command) // the search has checked it
-	timeouts := "default timeouts"
-	for _, name := range slices.Sorted(maps.Keys(s.Options)) {
-		if name != stepping.OwnTimeouts {
-			words = append(words, name+"="+library.Spell(name, redact.Settings(s.Command, s.Options)[name]))
-			timeouts = "otherwise defaults"
-		}
-	}
-	if s.Options[stepping.OwnTimeouts] != nil && r.ShortLease == 0 {
-		words = append(words, timeouts)
+	words := []string{cmp.Or(scenario.Lock{Command: s.Command}.Title(), s.Name), r.leaseWords()}
+	words = append(words, settingWords(s, library.Spell)...)
+	switch {
+	case s.Options[stepping.OwnTimeouts] == nil || r.ShortLease != 0:
+	case len(s.Options) == 1:
+		words = append(words, "default timeouts")
+	default:
+		words = append(words, "otherwise defaults")
 	}
 	return strings.Join(words, ", ")
 }

@@ -90,7 +90,7 @@ func Merge(shards []*Shard, mixedCommits bool) (*Report, error) {
 		}
 		parts, cases, depths = append(parts, s), append(cases, s.Cases...), max(depths, len(s.Levels))
 	}
-	slices.SortStableFunc(cases, func(a, b Case) int { return cmp.Or(a.Harm.Rank()-b.Harm.Rank(), a.Depth()-b.Depth()) })
+	slices.SortStableFunc(cases, func(a, b Case) int { return cmp.Or(byHarm(a, b), a.Depth()-b.Depth()) })
 	for _, c := range cases {
 		if !r.has(c) {
 			c.Count = 0
@@ -147,7 +147,7 @@ func (r *Report) join(s *Shard, absent []int) {
 	}
 	for depth := 1; depth < len(absent); depth++ {
 		if depth < len(s.Levels) {
-			add(&r.Levels[depth], s.Levels[depth])
+			r.Levels[depth] = sumOf(r.Levels[depth], s.Levels[depth])
 		}
 		if depth < len(s.Levels) || s.Exhausted {
 			absent[depth]--
