@@ -290,11 +290,16 @@ const maxFindings = 3
 func runSchedule(t *testing.T, b runner.Batch, s *scenario.Scenario, seed int64) error {
 	t.Helper()
 	root := resultsFolder(strings.ReplaceAll(t.Name(), "/", "-"))
-	b.Scenarios, b.Seed, b.Root = []*scenario.Scenario{s}, seed, root
+	dir, err := results.NewBatch(root, time.Now())
+	if err != nil {
+		t.Error(err)
+		return err
+	}
+	b.Scenarios, b.Seed, b.Dir = []*scenario.Scenario{s}, seed, dir
 	if b.WorldName == scenario.Simulation {
 		b.Around = bubble(t)
 	}
-	dir, all, err := b.Run(t.Context())
+	all, err := b.Run(t.Context())
 	if err != nil {
 		t.Error(err)
 		return err

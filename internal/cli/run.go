@@ -187,7 +187,7 @@ func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
 		return f.sweep(ctx, args, what, seeds, out)
 	}
 	batch := runner.Batch{
-		WorldName: f.World.Value, Scenarios: list, Guards: f.Guards.Value, Trials: f.Trials.Value, Jobs: f.Jobs.Value, Seed: f.Seed.Value, Root: f.results,
+		WorldName: f.World.Value, Scenarios: list, Guards: f.Guards.Value, Trials: f.Trials.Value, Jobs: f.Jobs.Value, Seed: f.Seed.Value,
 		Suite: what.suite, Canary: what.canary, Shard: f.part,
 	}
 	if !f.Trials.Given {
@@ -244,7 +244,7 @@ func (f runFlags) inWorld(ctx context.Context, batch runner.Batch, args []string
 	without, end, err := prepare(ctx, machine, &batch, args)
 	switch {
 	case err != nil && ctx.Err() != nil: // the interrupt may have caused the error
-		return batch.InterruptedError(ctx, 0)
+		return batch.InterruptedError(ctx)
 	case err != nil:
 		return err
 	}
@@ -260,7 +260,7 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 	if batch.Shard != nil {
 		fmt.Fprintf(out, "shard %s\n", batch.Shard)
 	}
-	dir, done, err := batch.Run(ctx)
+	done, err := batch.Run(ctx)
 	progress.Clear()
 	if errors.Is(err, runner.ErrNothing) {
 		if f.Lock.Value != "" && len(f.Guards.Value) > 0 {
@@ -274,11 +274,11 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 		return exit.Usage(err)
 	}
 	if err == nil && len(done) == 0 {
-		fmt.Fprintf(out, "this shard has no runs\nresults: %s\n", dir)
+		fmt.Fprintf(out, "this shard has no runs\nresults: %s\n", batch.Dir)
 	}
 	if len(done) > 0 {
 		fmt.Fprintln(out)
-		d, unwritten := show.Batch(out, dir, done, f.verbose)
+		d, unwritten := show.Batch(out, batch.Dir, done, f.verbose)
 		err = errors.Join(err, unwritten)
 		if f.report != nil {
 			err = errors.Join(err, show.Render(f.report, show.RenderingOf(f.format), d, ""))

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -121,10 +122,7 @@ func (f runFlags) runSweep(ctx context.Context, args []string, sweep *runner.Swe
 // runChildren runs the sweep in --jobs child processes. The value of most is the maximum number of
 // processes. runChildren calls the function take with the result of each run.
 func (f runFlags) runChildren(ctx context.Context, args []string, most int, take func(runner.Seed)) error {
-	whole := results.Shard{Of: 1}
-	if f.part != nil {
-		whole = *f.part
-	}
+	whole := cmp.Or(f.part, &results.Shard{Of: 1})
 	calls := make([][]string, min(f.Jobs.Value, most)) // a shard may have no seeds
 	for i := range calls {
 		calls[i] = append([]string{"run", "--on", scenario.Simulation, "--seeds", f.seeds, "--shard", whole.Part(i, len(calls)).String()}, args...)

@@ -104,7 +104,7 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	log.SetOutput(io.Discard) // the libraries whose cost this process measures report each connection
 	progress := clean.NewScreen(os.Stderr)
 	batch := c.Batch()
-	batch.Jobs, batch.Root = f.Jobs.Or(batch.Jobs), f.results
+	batch.Jobs = f.Jobs.Or(batch.Jobs)
 	batch.Canary = standard.canary
 	batch.Progress = runner.NoProgress{}
 	if f.verbose {

@@ -63,12 +63,16 @@ func saveRuns(t *testing.T, root, suite string, more ...string) string {
 		}
 		all = append(all, s)
 	}
+	dir, err := results.NewBatch(root, time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
 	batch := runner.Batch{
 		World: runner.Simulated, WorldName: scenario.Simulation, Around: func(f func()) { vtime.Bubble(t, f) }, Suite: suite,
 		Scenarios: all, Guards: []string{"none", "fence"}, Trials: 1, Jobs: 1, Seed: experiment.DefaultSeed,
-		Root: root, Machine: results.ThisMachine("simulated"), Progress: runner.NoProgress{},
+		Dir: dir, Machine: results.ThisMachine("simulated"), Progress: runner.NoProgress{},
 	}
-	dir, done, err := batch.Run(t.Context())
+	done, err := batch.Run(t.Context())
 	if err != nil || len(more) == 0 && len(done) != 3 {
 		t.Fatal(err, len(done))
 	}

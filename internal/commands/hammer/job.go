@@ -88,9 +88,7 @@ func runAndCheck(ctx context.Context, batch runner.Batch, jobs []*job) error {
 		running, stop = windingDown(ctx)
 		defer stop()
 		batch.EndEarly = ctx.Done()
-		if batch.Gate == nil { // with a gate, the first servers would idle until the last have started
-			r.Played = func() {}
-		}
+		r.Together = batch.Gate == nil // with a gate, the first servers would idle until the last have started
 	}
 	runs, err := batch.RunRound(running, r)
 	cutShort := ctx.Err() != nil

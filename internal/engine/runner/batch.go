@@ -48,8 +48,7 @@ type Batch struct {
 	Shard    *results.Shard
 	Jobs     int // maximum number of runs at a time
 	Seed     int64
-	Root     string // the directory for results, usually results/runs
-	Dir      string // if set, the runs are saved here, and not in a new directory below Root
+	Dir      string // the runs are saved here, see results.NewBatch
 	Machine  results.Machine
 	Progress Progress
 	// EndEarly, when it is closed, ends the work of the hosts on real servers. Unlike after the end of the context,
@@ -73,44 +72,31 @@ type Progress interface {
 	Dropped(k results.Key)
 }
 
-// InterruptedError returns the error of a batch that ctx interrupted. done is the number of finished runs.
-func (b Batch) InterruptedError(ctx context.Context, done int) error {
-	whole := b.plan()
-	if b.Shard != nil {
-		whole = results.ItemsOf(*b.Shard, whole, func(p plannedRun) bool { return p.canary })
-	}
-	return cutShort(ctx, done, len(whole)-b.uncounted())
+// InterruptedError returns the error of a batch that ctx interrupted before its first run.
+func (b Batch) InterruptedError(ctx context.Context) error {
+	return cutShort(ctx, 0, len(b.ownRuns(b.plan()))-b.uncounted())
 }
 
 func cutShort(ctx context.Context, done, planned int) error {
 	return fmt.Errorf("%w: %d of %d runs done", context.Cause(ctx), done, planned)
 }
 
-// Run does all runs. It returns the batch's directory and the assessments in the order of the plan.
-// A failed run is an assessment with an error. An error of Run itself means that the batch is not
-// complete.
-func (b Batch) Run(ctx context.Context) (string, []*results.Assessment, error) {
+// Run does all runs. It returns the assessments in the order of the plan. A failed run is an
+// assessment with an error. An error of Run itself means that the batch is not complete.
+func (b Batch) Run(ctx context.Context) ([]*results.Assessment, error) {
 	all := b.plan()
 	if len(all) == 0 {
-		return "", nil, ErrNothing
+		return nil, ErrNothing
 	}
-	dir, err := b.dir()
-	if err != nil {
-		return "", nil, err
+	if err := b.savePlan(all); err != nil {
+		return nil, err
 	}
-	plan, err := b.deal(dir, all)
-	if err != nil {
-		return dir, nil, err
-	}
+	plan := b.ownRuns(all)
 	b.Progress.Planned(len(plan) - b.uncounted())
-	if b.WorldName != scenario.Simulation {
-		measuring, stop := context.WithCancel(ctx)
-		defer stop()
-		b.gauge = measure(measuring)
-	}
 	ctx, b.stop = context.WithCancelCause(ctx)
 	defer b.stop(nil)
-	b.exclusive = new(sync.RWMutex)
+	b.prepareTries(ctx)
+
 	out := make([][]*results.Assessment, len(plan))
 	concurrent.Numbers(ctx, b.Jobs, len(plan), func(i int) {
 		b := b
@@ -118,20 +104,21 @@ func (b Batch) Run(ctx context.Context) (string, []*results.Assessment, error) {
 			b.Progress = NoProgress{}
 		}
 		b.Progress.Started(plan[i].key)
-		out[i] = b.tries(ctx, dir, plan[i])
+		out[i] = b.tries(ctx, plan[i])
 	})
-	return b.finish(ctx, dir, slices.Concat(out...), len(plan))
+	return b.finish(ctx, slices.Concat(out...), len(plan))
 }
 
-func (b Batch) dir() (string, error) {
-	if b.Dir != "" {
-		return b.Dir, nil
+// prepareTries must precede tries. On real servers, it measures the load of the machine until ctx ends.
+func (b *Batch) prepareTries(ctx context.Context) {
+	b.exclusive = new(sync.RWMutex)
+	if !b.IsSimulated() {
+		b.gauge = measure(ctx)
 	}
-	return results.NewBatch(b.Root, time.Now())
 }
 
 // finish saves the trust and the summary of a batch. tries has nil for each interrupted try.
-func (b Batch) finish(ctx context.Context, dir string, tries []*results.Assessment, planned int) (string, []*results.Assessment, error) {
+func (b Batch) finish(ctx context.Context, tries []*results.Assessment, planned int) ([]*results.Assessment, error) {
 	done := slices.DeleteFunc(tries, func(a *results.Assessment) bool { return a == nil })
 	whole := len(results.NotReplaced(done))
 	var cut error
@@ -153,7 +140,7 @@ func (b Batch) finish(ctx context.Context, dir string, tries []*results.Assessme
 			sum.Doubts = []string{cut.Error()}
 		}
 	}
-	return dir, done, errors.Join(cut, err, results.Save(dir, results.SummaryFile, sum))
+	return done, errors.Join(cut, err, results.Save(b.Dir, results.SummaryFile, sum))
 }
 
 // NoProgress reports no progress.
@@ -167,13 +154,13 @@ func (NoProgress) Dropped(results.Key)                         {}
 // tries does one run, and repeats it while the machine disturbs it. It repeats disturbed runs
 // whether they are safe or violated. Otherwise the rate of violated runs would be wrong. The last
 // assessment is nil if ctx interrupted the run.
-func (b Batch) tries(ctx context.Context, batch string, p plannedRun) []*results.Assessment {
+func (b Batch) tries(ctx context.Context, p plannedRun) []*results.Assessment {
 	var all []*results.Assessment
 	begin, end := b.exclusive.RLock, b.exclusive.RUnlock
 	for {
 		begin()
 		start := time.Now()
-		a := b.try(ctx, batch, p)
+		a := b.play(ctx, p)()
 		end()
 		all = append(all, a)
 		if a == nil {
@@ -189,18 +176,13 @@ func (b Batch) tries(ctx context.Context, batch string, p plannedRun) []*results
 	}
 }
 
-// try prepares, runs and judges one try. It returns nil if ctx interrupted the run, because the errors
-// of such a run mean nothing.
-func (b Batch) try(ctx context.Context, batch string, p plannedRun) *results.Assessment {
-	return b.play(ctx, batch, p)()
-}
-
-// play is like try, but the caller decides when the try is judged.
-func (b Batch) play(ctx context.Context, batch string, p plannedRun) (judge func() *results.Assessment) {
+// play prepares and runs one try. The caller decides when it is judged. judge returns nil if ctx interrupted the run,
+// because the errors of such a run mean nothing.
+func (b Batch) play(ctx context.Context, p plannedRun) (judge func() *results.Assessment) {
 	if ctx.Err() != nil {
 		return func() *results.Assessment { return nil }
 	}
-	dir, m, err := b.prepare(batch, &p)
+	dir, m, err := b.prepare(&p)
 	if err != nil {
 		return func() *results.Assessment { return b.failed(p, err) }
 	}
@@ -243,13 +225,13 @@ func (b Batch) failed(p plannedRun, err error) *results.Assessment {
 
 // prepare draws the random parts of the scenario, adapts the times to the machine, and saves the
 // scenario and the manifest.
-func (b Batch) prepare(batch string, p *plannedRun) (dir string, m *results.Manifest, err error) {
+func (b Batch) prepare(p *plannedRun) (dir string, m *results.Manifest, err error) {
 	drawn, err := p.original.Drawn(b.seed(p.key))
 	if err != nil {
 		return "", nil, err
 	}
 	if drawn != p.original {
-		p.scenario, p.source = drawn, drawn.Source
+		p.scenario = drawn
 		if p.key.Control {
 			p.scenario = drawn.WithoutFaults()
 		}
@@ -258,16 +240,16 @@ func (b Batch) prepare(batch string, p *plannedRun) (dir string, m *results.Mani
 		p.stretch = b.gauge.stretch(p.scenario, p.key.Try)
 	}
 	p.scenario = p.scenario.Stretched(p.stretch)
-	if dir, err = results.Create(batch, p.key); err != nil {
+	if dir, err = results.Create(b.Dir, p.key); err != nil {
 		return "", nil, err
 	}
-	if m, err = b.manifest(batch, *p); err != nil {
+	if m, err = b.manifest(*p); err != nil {
 		return "", nil, err
 	}
 	if len(p.scenario.Lock.Command) > 0 {
 		m.SetFolder(dir)
 	}
-	if err := errors.Join(results.SaveBytes(dir, results.ScenarioFile, p.source), results.Save(dir, results.ManifestFile, m)); err != nil {
+	if err := errors.Join(results.SaveBytes(dir, results.ScenarioFile, p.scenario.Source), results.Save(dir, results.ManifestFile, m)); err != nil {
 		return "", nil, fmt.Errorf("write the run's files: %w", err)
 	}
 	return dir, m, nil
@@ -336,7 +318,7 @@ func (u untilDone) Write(p []byte) (int, error) {
 
 func (b Batch) seed(k results.Key) int64 { return b.Seed + int64(k.Trial) - 1 }
 
-func (b Batch) manifest(batch string, p plannedRun) (*results.Manifest, error) {
+func (b Batch) manifest(p plannedRun) (*results.Manifest, error) {
 	options, err := p.scenario.JSON()
 	if err != nil {
 		return nil, fmt.Errorf("options of %s: %w", p.key, err)
@@ -350,8 +332,8 @@ func (b Batch) manifest(batch string, p plannedRun) (*results.Manifest, error) {
 		machine.Clock = ""
 	}
 	return &results.Manifest{
-		Version: results.ManifestVersion, Run: filepath.Join(filepath.Base(batch), p.key.Path()), Key: p.key,
-		World: b.WorldName, Seed: b.seed(p.key), Started: time.Now(), Repeat: b.repeat(batch, p), Lock: p.original.ReplacementLock,
+		Version: results.ManifestVersion, Run: filepath.Join(filepath.Base(b.Dir), p.key.Path()), Key: p.key,
+		World: b.WorldName, Seed: b.seed(p.key), Started: time.Now(), Repeat: b.repeat(p), Lock: p.original.ReplacementLock,
 		Suite: b.Suite, Canary: p.canary, Stretch: p.stretch, Spoilt: max(0, p.key.Try-1),
 		System: p.scenario.Lock.System, Client: lockClient(p.scenario), Options: options, LockOptions: lockOptions(p.scenario),
 		Expect: p.original.Expected(p.key.Guard, p.key.Control), Machine: machine,
@@ -376,10 +358,10 @@ func lockOptions(s *scenario.Scenario) map[string]any {
 }
 
 // repeat returns the command that does this run again.
-func (b Batch) repeat(batch string, p plannedRun) string {
+func (b Batch) repeat(p plannedRun) string {
 	s := *p.original
 	if s.File == "" { // a generated scenario exists only as the copy in the directory of its run
-		s.File = filepath.Join(batch, p.key.Path(), results.ScenarioFile)
+		s.File = filepath.Join(b.Dir, p.key.Path(), results.ScenarioFile)
 	}
 	return repeat(&s, strings.TrimSpace(b.WorldName+" "+b.WorldFlags), p.key.Guard, b.seed(p.key))
 }

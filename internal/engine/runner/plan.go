@@ -15,7 +15,6 @@ type plannedRun struct {
 	key      results.Key
 	scenario *scenario.Scenario // the scenario of the run; without faults for a control
 	original *scenario.Scenario // the scenario as it was read
-	source   []byte             // the scenario file that is saved with the run, with all values that the seed decided
 	canary   bool
 	stretch  int  // see results.Manifest
 	inRound  bool // the caller of RunRounds decides on the stretch and on further tries
@@ -32,7 +31,7 @@ func (b Batch) plan() []plannedRun {
 		guards := b.GuardsOf(s)
 		for _, g := range guards {
 			for t := range b.trials(s) {
-				plan = append(plan, plannedRun{key: results.Key{Scenario: s.Name, Guard: g, Trial: t + 1}, scenario: s, original: s, source: s.Source})
+				plan = append(plan, plannedRun{key: results.Key{Scenario: s.Name, Guard: g, Trial: t + 1}, scenario: s, original: s})
 			}
 		}
 		if s.Hammer != nil || len(guards) == 0 || s.Control == scenario.NoControl || len(s.Faults)+len(s.Order) == 0 {
@@ -40,13 +39,13 @@ func (b Batch) plan() []plannedRun {
 		}
 		for t := range b.trials(s) {
 			k := results.Key{Scenario: s.Name, Guard: guards[0], Control: true, Trial: t + 1}
-			plan = append(plan, plannedRun{key: k, scenario: s.WithoutFaults(), original: s, source: s.Source})
+			plan = append(plan, plannedRun{key: k, scenario: s.WithoutFaults(), original: s})
 		}
 	}
 	if c := b.Canary; c != nil && len(plan) > 0 {
 		k := results.Key{Scenario: c.Name, Guard: c.Guards[0], Trial: 1}
 		plan = slices.DeleteFunc(plan, func(p plannedRun) bool { return p.key == k }) // this run is the same as the canary
-		plan = slices.Insert(plan, 0, plannedRun{key: k, scenario: c, original: c, source: c.Source, canary: true})
+		plan = slices.Insert(plan, 0, plannedRun{key: k, scenario: c, original: c, canary: true})
 	}
 	return plan
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"lockchaos/internal/engine/results"
-	"lockchaos/internal/engine/scenario"
 )
 
 // Round is a set of runs that may run at the same time.
@@ -18,29 +17,26 @@ type Round struct {
 	Jobs int
 	// Admit, if set, is called before each run starts, one call at a time. It may wait. underWay counts the others.
 	Admit func(ctx context.Context, underWay func() int)
-	// Played may be nil. If it is set, the runs do not disturb each other: each run waits until the other starting runs
-	// are ready. When the last run has ended, the round calls Played, and then judges the runs.
-	Played func()
+	// Together keeps the runs from disturbing each other: each run waits until the other starting runs are ready, and
+	// none is judged before the last one has ended.
+	Together bool
 }
 
 // RunRounds is like Run for a caller whose later runs depend on earlier results. It runs the canary, and
 // then each round that next returns, until one is empty. next gets all tries so far. These runs keep the
 // times of their scenarios on a busy machine, and only next repeats them.
-func (b Batch) RunRounds(ctx context.Context, next func([]*results.Assessment) Round) (string, []*results.Assessment, error) {
+func (b Batch) RunRounds(ctx context.Context, next func([]*results.Assessment) Round) ([]*results.Assessment, error) {
 	plan := b.plan()
 	if len(plan) == 0 {
-		return "", nil, ErrNothing
-	}
-	dir, err := b.dir()
-	if err != nil {
-		return "", nil, err
+		return nil, ErrNothing
 	}
 	ctx, b.stop = context.WithCancelCause(ctx)
 	defer b.stop(nil)
 	var done []*results.Assessment
+	var err error
 	planned := 0
 	if plan[0].canary {
-		done, planned = b.canaryTries(ctx, dir, plan[0]), 1
+		done, planned = b.canaryTries(ctx, plan[0]), 1
 	}
 	for announced := 0; ctx.Err() == nil; {
 		round := next(done)
@@ -55,34 +51,32 @@ func (b Batch) RunRounds(ctx context.Context, next func([]*results.Assessment) R
 				planned++
 			}
 		}
-		for _, a := range b.round(ctx, dir, runs, round) {
+		for _, a := range b.round(ctx, runs, round) {
 			err = errors.Join(err, replaceEarlier(done, a.Key))
 			done = append(done, a)
 		}
 	}
-	dir, done, unfinished := b.finish(ctx, dir, done, planned)
-	return dir, done, errors.Join(unfinished, err)
+	done, unfinished := b.finish(ctx, done, planned)
+	return done, errors.Join(unfinished, err)
 }
 
-// RunRound does the runs of one round in b.Dir, each once, and saves no summary. It leaves out the runs that ctx
+// RunRound does the runs of one round, each once, and saves no summary. It leaves out the runs that ctx
 // has interrupted.
 func (b Batch) RunRound(ctx context.Context, r Round) ([]*results.Assessment, error) {
 	ctx, b.stop = context.WithCancelCause(ctx)
 	defer b.stop(nil)
 	b.Progress = NoProgress{}
-	done := b.round(ctx, b.Dir, runsOf(b.plan(), r.Keys), r)
+	done := b.round(ctx, runsOf(b.plan(), r.Keys), r)
 	return done, context.Cause(ctx)
 }
 
 // canaryTries runs the canary as Run does.
-func (b Batch) canaryTries(ctx context.Context, dir string, p plannedRun) []*results.Assessment {
-	if b.WorldName != scenario.Simulation {
-		measuring, stop := context.WithCancel(ctx)
-		defer stop()
-		b.gauge = measure(measuring)
-	}
-	b.exclusive, b.Progress = new(sync.RWMutex), NoProgress{}
-	return slices.DeleteFunc(b.tries(ctx, dir, p), func(a *results.Assessment) bool { return a == nil })
+func (b Batch) canaryTries(ctx context.Context, p plannedRun) []*results.Assessment {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	b.prepareTries(ctx)
+	b.Progress = NoProgress{}
+	return slices.DeleteFunc(b.tries(ctx, p), func(a *results.Assessment) bool { return a == nil })
 }
 
 // runsOf returns the runs with these keys. It leaves out those that the plan lacks.
@@ -99,12 +93,12 @@ func runsOf(plan []plannedRun, keys []results.Key) []plannedRun {
 }
 
 // round returns the tries that ended before ctx did.
-func (b Batch) round(ctx context.Context, dir string, runs []plannedRun, r Round) []*results.Assessment {
+func (b Batch) round(ctx context.Context, runs []plannedRun, r Round) []*results.Assessment {
 	out := make([]*results.Assessment, len(runs))
 	slots := make(chan struct{}, max(1, r.Jobs))
 	var playing, judging sync.WaitGroup
 	played := make(chan struct{})
-	if r.Played != nil {
+	if r.Together {
 		b.up, b.ready = new(lineup), new(lineup)
 	}
 	for i, p := range runs {
@@ -119,9 +113,9 @@ func (b Batch) round(ctx context.Context, dir string, runs []plannedRun, r Round
 		playing.Add(1)
 		judging.Go(func() {
 			start := time.Now()
-			judge := b.play(ctx, dir, p)
+			judge := b.play(ctx, p)
 			playing.Done()
-			if r.Played != nil {
+			if r.Together {
 				<-slots
 				<-played
 			} else {
@@ -135,9 +129,6 @@ func (b Batch) round(ctx context.Context, dir string, runs []plannedRun, r Round
 		})
 	}
 	playing.Wait()
-	if r.Played != nil {
-		r.Played()
-	}
 	close(played)
 	judging.Wait()
 	return slices.DeleteFunc(out, func(a *results.Assessment) bool { return a == nil })

@@ -358,9 +358,7 @@ func (l *activeRun) work(ctx context.Context) error {
 		if l.Pilot != nil && len(settings.Work) > 0 {
 			ends.watch(s, slices.Min(settings.Work))
 		}
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			s.pace(0)
 			for again := true; again; again = l.restarted(ctx, s) {
 				more := l.inTempo(ctx, i, began, l.anotherRound(began))
@@ -371,7 +369,7 @@ func (l *activeRun) work(ctx context.Context) error {
 					s.fail(err)
 				}
 			}
-		}()
+		})
 	}
 	wg.Wait()
 	endSupervision()

@@ -259,7 +259,7 @@ func (leakingLink) Knock(ctx context.Context) (bool, error) {
 // assess runs a scenario as chaos run does, and returns the result.
 func assess(t *testing.T, w World, name string, s *scenario.Scenario) *results.Assessment {
 	t.Helper()
-	_, as, err := batch(t, w, name, s).Run(t.Context())
+	as, err := batch(t, w, name, s).Run(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -272,7 +272,7 @@ func assess(t *testing.T, w World, name string, s *scenario.Scenario) *results.A
 func batch(t *testing.T, w World, name string, s *scenario.Scenario) Batch {
 	b := Batch{
 		World: w, WorldName: name,
-		Scenarios: []*scenario.Scenario{s}, Trials: 1, Jobs: 1, Seed: 1, Root: t.TempDir(), Progress: quiet{},
+		Scenarios: []*scenario.Scenario{s}, Trials: 1, Jobs: 1, Seed: 1, Dir: t.TempDir(), Progress: quiet{},
 	}
 	if name == scenario.Simulation {
 		b.Around = func(f func()) { vtime.Bubble(t, f) }

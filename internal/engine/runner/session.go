@@ -258,11 +258,7 @@ func (s *session) startWatchdog(ctx context.Context, grant int64) {
 	s.mu.Lock()
 	s.watchdogs[grant] = cancel
 	s.mu.Unlock()
-	s.running.Add(1)
-	go func() {
-		defer s.running.Done()
-		s.runWatchdog(ctx, stop, &workload.Grant{Op: grant})
-	}()
+	s.running.Go(func() { s.runWatchdog(ctx, stop, &workload.Grant{Op: grant}) })
 }
 
 // runWatchdog extends the lease until the context stop ends. An extend that is already running is

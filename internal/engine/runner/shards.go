@@ -13,10 +13,18 @@ import (
 	"lockchaos/internal/engine/scenario"
 )
 
-// deal returns the runs of the batch's shard, and saves the plan of the whole batch.
-func (b Batch) deal(dir string, whole []plannedRun) ([]plannedRun, error) {
+// ownRuns returns the runs of the batch's shard.
+func (b Batch) ownRuns(whole []plannedRun) []plannedRun {
 	if b.Shard == nil {
-		return whole, nil
+		return whole
+	}
+	return results.ItemsOf(*b.Shard, whole, func(p plannedRun) bool { return p.canary })
+}
+
+// savePlan saves the plan of the whole batch, if the batch is a shard.
+func (b Batch) savePlan(whole []plannedRun) error {
+	if b.Shard == nil {
+		return nil
 	}
 	plan := results.Plan{
 		Shard: *b.Shard, Started: time.Now(), World: b.WorldName, Suite: b.Suite, Seed: b.Seed,
@@ -30,7 +38,7 @@ func (b Batch) deal(dir string, whole []plannedRun) ([]plannedRun, error) {
 	for _, p := range whole {
 		plan.Runs = append(plan.Runs, results.PlannedRun{Key: p.key, Canary: p.canary})
 	}
-	return results.ItemsOf(*b.Shard, whole, func(p plannedRun) bool { return p.canary }), plan.Save(dir)
+	return plan.Save(b.Dir)
 }
 
 // Plan returns the plan of the whole sweep, for one of its shards.

@@ -73,7 +73,8 @@ func TestDisturbedTries(t *testing.T) {
 			}
 			w := &busyWorld{World: WorldOf(m.Up)}
 			w.runs.Store(c.late)
-			dir, as, err := batch(t, w, scenario.Local, s).Run(t.Context())
+			b := batch(t, w, scenario.Local, s)
+			as, err := b.Run(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -83,7 +84,7 @@ func TestDisturbedTries(t *testing.T) {
 				if last := i == len(as)-1; a.Replaced == last || a.Disturbed() != (int32(i) < c.late) {
 					t.Errorf("%s: replaced %t, disturbed %q", a.Key, a.Replaced, a.Verdict.Disturbed)
 				}
-				if _, err := os.Stat(results.HistoryPath(filepath.Join(dir, a.Path()))); err != nil {
+				if _, err := os.Stat(results.HistoryPath(filepath.Join(b.Dir, a.Path()))); err != nil {
 					t.Error(err)
 				}
 				again, err := results.Judge(a.Dir)
@@ -92,7 +93,7 @@ func TestDisturbedTries(t *testing.T) {
 				}
 			}
 			var sum results.Summary
-			if err := results.Load(dir, results.SummaryFile, &sum); err != nil {
+			if err := results.Load(b.Dir, results.SummaryFile, &sum); err != nil {
 				t.Fatal(err)
 			}
 			if !slices.Equal(got, c.outcomes) || sum.ExitCode != c.code || len(sum.Runs) != len(as) || sum.Replaced != len(as)-1 {

@@ -54,11 +54,7 @@ func NewSweep(list []*scenario.Scenario, guardsOf func(*scenario.Scenario) []str
 	slices.SortFunc(s.Tallies, func(a, b *Tally) int {
 		return cmp.Or(cmp.Compare(a.Scenario, b.Scenario), cmp.Compare(a.Guard, b.Guard))
 	})
-	whole := results.Shard{Of: 1}
-	if shard != nil {
-		whole = *shard
-	}
-	s.Planned = seeds.Count(whole) * len(s.Tallies)
+	s.Planned = seeds.Count(*cmp.Or(shard, &results.Shard{Of: 1})) * len(s.Tallies)
 	return s
 }
 

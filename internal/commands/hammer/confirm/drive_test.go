@@ -48,9 +48,9 @@ func planned(t *testing.T, s search.Settings, world, rows string, locks ...strin
 // drive does the runs of a table in the simulation. meddle gets all tries before each round.
 func drive(t *testing.T, table *trial, meddle func([]*results.Assessment)) []*results.Assessment {
 	t.Helper()
-	_, runs, err := runner.Batch{
+	runs, err := runner.Batch{
 		World: runner.Simulated, WorldName: scenario.Simulation, Around: func(f func()) { vtime.Bubble(t, f) },
-		Scenarios: table.plan.Scenarios(), Trials: 1, Seed: 1, Root: t.TempDir(), Progress: runner.NoProgress{},
+		Scenarios: table.plan.Scenarios(), Trials: 1, Seed: 1, Dir: t.TempDir(), Progress: runner.NoProgress{},
 	}.RunRounds(context.Background(), func(done []*results.Assessment) runner.Round {
 		meddle(done)
 		runs, _ := table.next(done)

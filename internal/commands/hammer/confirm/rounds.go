@@ -53,7 +53,7 @@ func (t *Rounds) shareWeakGuard() {
 func (t *Rounds) Run(ctx context.Context, batch runner.Batch, begin func(runs int, length time.Duration)) ([]*results.Assessment, error) {
 	gate := load.NewGate()
 	fewest := min(batch.Jobs, 2*runtime.NumCPU()) // this many runs go on however busy the machine is
-	_, done, err := batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {
+	done, err := batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {
 		runs, repeats := t.next(done)
 		if repeats && len(runs) > 0 { // they need a calm machine
 			batch.Jobs = max(batch.Jobs*2/3, fewest)
