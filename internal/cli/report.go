@@ -152,7 +152,7 @@ func copyResults(cmd *cobra.Command, args []string, to string) error {
 
 // writeOtherYear writes the answer of a hammer for other assumptions or another budget. The saved result stays as it is.
 func writeOtherYear(out io.Writer, r *results.Result, assume []string, budget, format, file string) error {
-	if r.Kind != results.KindHammer || !resultstore.Ended(r) {
+	if r.Kind != results.KindHammer || r.Unended {
 		return exit.Usage(errors.New("--assume and --budget need one finished result of chaos hammer"))
 	}
 	if format != "verbose" && !slices.Contains(versusFormats, format) {

@@ -82,7 +82,7 @@ func Choose(path, kind string) (dir, incident string, err error) {
 // incidentsOfHammers returns the bugs and then the violations that the hammers of a result have in one of dirs.
 func incidentsOfHammers(result *results.Result, dirs []string) (all []hammer.Violation, err error) {
 	for _, part := range result.Leaves() {
-		if part.Kind != results.KindHammer || !resultstore.Ended(part) {
+		if part.Kind != results.KindHammer || part.Unended {
 			continue
 		}
 		for _, c := range part.Checks {

@@ -15,7 +15,7 @@ func TestEndedDependsOnNoNewWords(t *testing.T) {
 		`"gap": "interrupted"`:                                          true,
 	} {
 		text := fmt.Sprintf(`{"format": %q, "version": 1, "kind": "hammer", %s}`, results.ResultFormat, fields)
-		if r := Read(fstest.MapFS{results.ResultFile: {Data: []byte(text)}}, "."); Ended(r) != want {
+		if r := Read(fstest.MapFS{results.ResultFile: {Data: []byte(text)}}, "."); !r.Unended != want {
 			t.Errorf("%s: %+v", fields, r)
 		}
 	}

@@ -98,20 +98,7 @@ func withData(fsys fs.FS, dir string, call results.Result) *results.Result {
 	}
 	data := Of(r.Kind).readIn(fsys, dir)
 	r.Answer, r.Page, r.Checks = data.Answer, data.Page, data.Checks
-	r.Method = data.Method
-	r.Libraries = data.Libraries
-	r.Rates = data.Rates
-	r.Outages = data.Outages
-	r.Cells = data.Cells
-	r.Locks = data.Locks
-	r.Faults = data.Faults
-	r.Decision = data.Decision
-	r.Table = data.Table
-	r.Program = data.Program
-	r.Files = data.Files
-	r.Settings = data.Settings
-	r.Bugs = data.Bugs
-	r.Year = data.Year
+	r.Year, r.Details = data.Year, data.Details
 	r.EndsWith(data.ExitCode)
 	if !data.Complete {
 		r.Lacks(data.Gap)
@@ -225,9 +212,6 @@ func End(begun *results.Result, exitCode int, gap string) (*results.Result, erro
 	r.LiesIn(call.Dir)
 	return r, save(r)
 }
-
-// Ended reports whether the call of a result has recorded its end.
-func Ended(r *results.Result) bool { return !r.Unended }
 
 func save(r *results.Result) error {
 	call := withoutChecks(r)

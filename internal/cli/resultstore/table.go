@@ -66,7 +66,7 @@ func answerOfVersus(r *results.Result) (answer, error) {
 }
 
 func answerOfHammer(r *results.Result) (answer, error) {
-	if !Ended(r) {
+	if r.Unended {
 		return nil, nil
 	}
 	c, err := hammer.Open(r.Dir)

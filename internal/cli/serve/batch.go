@@ -102,7 +102,7 @@ func (s *server) load(root *os.Root, name string) *batch {
 	if r.Started.IsZero() {
 		b.When = startTime(name, root)
 	}
-	if resultstore.Ended(r) {
+	if !r.Unended {
 		s.cache[name] = cached{files, b}
 	}
 	return b

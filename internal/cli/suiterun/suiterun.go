@@ -106,7 +106,7 @@ func (n *Night) runPart(ctx context.Context, p Part, out io.Writer) error {
 		code, gap = n.call(ctx, p, out)
 	}
 	r := resultstore.Open(p.Dir)
-	if !resultstore.Ended(r) {
+	if r.Unended {
 		if _, err := resultstore.End(r, code, gap); err != nil {
 			return err
 		}

@@ -73,31 +73,8 @@ type Result struct {
 	Page   string  `json:"page,omitempty"`
 	Checks []Check `json:"checks,omitempty"`
 	// Year is the annual estimate of a hammer, as in its own file. Like Checks, it is only in a report.
-	Year any `json:"year,omitempty"`
-	// Method is higher in a release that tests more widely. Libraries has the versions that a hammer has tested. Together
-	// they tell a failure that only a newer release reveals from a new one.
-	Method    int      `json:"-"`
-	Libraries []string `json:"-"`
-	// Rates and Outages fail no result. They matter only beside those of an earlier one.
-	Rates   []Rate    `json:"-"`
-	Outages []Outages `json:"-"`
-	// Cells has the outcome of each staged fault for each lock, and each setting under the name of its flag, in Words.
-	Cells []Check `json:"-"`
-	// Settings lists each setting that such a cell sums up, under the name of the cell. Results up to 0.11.0 lack it.
-	Settings map[string][]string `json:"-"`
-	// Bugs has the bugs of a search, each with its trigger, its source line and its fix.
-	Bugs []Bug `json:"-"`
-	// Locks has the locks of a hammer.
-	Locks []string `json:"-"`
-	// Faults has the kinds of fault that a hammer has planned.
-	Faults []string `json:"-"`
-	// Decision begins the answer of a hammer or a comparison, in whole sentences.
-	Decision string `json:"-"`
-	// Table has the cells of a hammer, and Program the commit of chaos that has run it.
-	Table   []Cell `json:"-"`
-	Program string `json:"-"`
-	// Files has the names of the failure files that a hammer has saved in its folder.
-	Files []string `json:"-"`
+	Year    any `json:"year,omitempty"`
+	Details `json:"-"`
 
 	// Parts are the scenarios, searches and comparisons of a suite. Elsewhere lists those of other shards.
 	Parts     []*Result `json:"parts,omitempty"`
@@ -106,6 +83,34 @@ type Result struct {
 	// Dir is the folder. RunDirs is set for runs that were gathered from several folders.
 	Dir     string   `json:"-"`
 	RunDirs []string `json:"-"`
+}
+
+// Details are read from the file of a kind, and are never saved in ResultFile.
+type Details struct {
+	// Method is higher in a release that tests more widely. Libraries has the versions that a hammer has tested. Together
+	// they tell a failure that only a newer release reveals from a new one.
+	Method    int
+	Libraries []string
+	// Rates and Outages fail no result. They matter only beside those of an earlier one.
+	Rates   []Rate
+	Outages []Outages
+	// Cells has the outcome of each staged fault for each lock, and each setting under the name of its flag, in Words.
+	Cells []Check
+	// Settings lists each setting that such a cell sums up, under the name of the cell. Results up to 0.11.0 lack it.
+	Settings map[string][]string
+	// Bugs has the bugs of a search, each with its trigger, its source line and its fix.
+	Bugs []Bug
+	// Locks has the locks of a hammer.
+	Locks []string
+	// Faults has the kinds of fault that a hammer has planned.
+	Faults []string
+	// Decision begins the answer of a hammer or a comparison, in whole sentences.
+	Decision string
+	// Table has the cells of a hammer, and Program the commit of chaos that has run it.
+	Table   []Cell
+	Program string
+	// Files has the names of the failure files that a hammer has saved in its folder.
+	Files []string
 }
 
 // Check is one question that a result answers: a run, a cause of a search, a cell of versus, or an

@@ -3,6 +3,7 @@ package results
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -177,20 +178,15 @@ func SaveTrust(as []*Assessment) error {
 
 // SaveTrustByBatch does the same as SaveTrust for runs of several batches.
 func SaveTrustByBatch(as []*Assessment) error {
-	var order []string
 	byDir := map[string][]*Assessment{}
 	for _, a := range as {
-		dir := a.batch()
-		if byDir[dir] == nil {
-			order = append(order, dir)
+		if dir := a.batch(); dir != "" { // a history outside a run directory has no batch
+			byDir[dir] = append(byDir[dir], a)
 		}
-		byDir[dir] = append(byDir[dir], a)
 	}
 	var all error
-	for _, dir := range order {
-		if dir != "" { // a history outside a run directory has no batch
-			all = errors.Join(all, SaveTrust(byDir[dir]))
-		}
+	for _, dir := range slices.Sorted(maps.Keys(byDir)) {
+		all = errors.Join(all, SaveTrust(byDir[dir]))
 	}
 	return all
 }
