@@ -51,7 +51,7 @@ func (p *Plan) footprint() footprint {
 
 func (l *lock) runsOnJVM() bool {
 	if library, _ := libraries.OfCommand(l.Command); library != nil { // the column has checked it
-		return library.Ecosystem() == "Maven"
+		return library.Library().Ecosystem == "Maven"
 	}
 	return l.External() && slices.Contains([]string{"java", "kotlin", "scala", "mvn", "mvnw", "gradle", "gradlew"}, filepath.Base(l.Command[0]))
 }

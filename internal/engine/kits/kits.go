@@ -17,8 +17,6 @@ import (
 	"lockchaos/examples/hosts"
 )
 
-var kitFiles = hosts.Kits
-
 // Kit is a working example that needs nothing but its language.
 type Kit struct {
 	Name    string
@@ -50,7 +48,7 @@ func (k Kit) Contents() (map[string][]byte, error) {
 	all := map[string][]byte{}
 	maps.Copy(all, k.own)
 	for name, source := range k.files {
-		content, err := kitFiles.ReadFile(source)
+		content, err := hosts.Kits.ReadFile(source)
 		if err != nil {
 			return nil, err
 		}

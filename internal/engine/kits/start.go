@@ -12,8 +12,6 @@ import (
 	"lockchaos/examples/hosts"
 )
 
-var files = hosts.Adapters
-
 // Start replaces this process by the host. The first process writes the files of the host into dir
 // and builds the host. Other processes wait until the host is built.
 func (h Host) Start(dir string) error {
@@ -46,7 +44,7 @@ func (h Host) prepare(dir, ready string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.CopyFS(temporary, files); err != nil {
+	if err := os.CopyFS(temporary, hosts.Adapters); err != nil {
 		return err
 	}
 	if h.build != nil {

@@ -212,9 +212,6 @@ func (h *Host) At(version string) *Host {
 	return &other
 }
 
-// Ecosystem is that of the library.
-func (h *Host) Ecosystem() string { return h.library.Ecosystem }
-
 // Newer returns the newest version of the library that we ran, or "" if the host has that or a later one.
 func (h *Host) Newer() string {
 	if !IsOlder(h.version, h.library.Version) {

@@ -52,7 +52,7 @@ func (s *Scenario) validateFault(m *mistakes, path string, f faults.Spec) {
 func (s *Scenario) validateKind(m *mistakes, path string, f faults.Spec, kind faults.Kind) {
 	movesLeader := f.Kind == "failover" && s.system().Elects
 	needsReplicas := kind.Failovers && !movesLeader
-	m.Add(first(
+	m.Add(cmp.Or(
 		s.validateAddress(path, f),
 		must(f.How != "handover" || s.system().Sentinels > 0, path+".how", "handover needs Sentinels: use how: command"),
 		must(!kind.Sharded || s.system().Sharded, path+".fault", "%s needs a Redis Cluster, but the lock system %s uses none", f.Kind, s.Lock.System),
@@ -72,7 +72,7 @@ func (s *Scenario) validateAddress(path string, f faults.Spec) *problem {
 	}
 	isBehindOne := s.system().OneAddress
 	earliest := fmt.Sprintf("faults[%d]", slices.IndexFunc(s.Faults, faults.Spec.MovesAddress))
-	return first(
+	return cmp.Or(
 		must(isBehindOne || !f.MovesAddress(), path+".how", "%s needs a managed Redis: use the lock managed, or set lock.nodes to %s", f.How, LayoutManaged),
 		must(!isBehindOne || f.MovesAddress(), path+".how", "%q, expected dropped, demoted, silent or two-primaries for a managed Redis", f.How),
 		must(!f.MovesAddress() || path == earliest, path, "a managed Redis can fail over only once in a run, because old connections never recover").Of("fault"),
@@ -166,7 +166,7 @@ func validateEnds(m *mistakes, path string, f faults.Spec, kind faults.Kind) {
 // validateHolderTime checks a time that counts from a step of the holder.
 func validateHolderTime(path string, d locks.Duration, from faults.Trigger, alsoFits bool) *problem {
 	isAfterHolder := from.Point.Host == RoleHolder && !from.Point.Before
-	return first(
+	return cmp.Or(
 		must(d >= 0, path, "%s, expected above 0", d),
 		must(d == 0 || isAfterHolder || alsoFits, path, `it needs a from such as "after holder read", not %q`, from),
 	)
@@ -177,7 +177,7 @@ func (s *Scenario) validateEnd(path string, t faults.Trigger) *problem {
 	if t.Point.Host != RoleHolder {
 		return s.validateTrigger(path, t)
 	}
-	return first(
+	return cmp.Or(
 		must(t.At == 0, path, `%q: an end is a time or a step, such as "after holder read", but not both`, t),
 		s.validateStart(path, t),
 	)
@@ -188,7 +188,7 @@ func (s *Scenario) validateStart(path string, t faults.Trigger) *problem {
 	if t.Point.Host != RoleHolder {
 		return s.validateTrigger(path, t)
 	}
-	return first(
+	return cmp.Or(
 		must(t.Point.Do != history.Acquire || !t.Point.Before, path, `%q never happens: a worker is a holder only "after holder acquired"`, t),
 		must(t.At < s.Deadline.D(), path, "%q is not before the deadline of %s", t, s.Deadline).Given("deadline"),
 		s.validateReachable(path, t),
@@ -202,7 +202,7 @@ func (s *Scenario) validateTrigger(path string, t faults.Trigger) *problem {
 	case t.Timed:
 		return must(t.At < s.Deadline.D(), path, "%q is not before the deadline of %s", t, s.Deadline).Given("deadline")
 	}
-	return first(s.hostExists(path, t.Point.Host), s.validateReachable(path, t))
+	return cmp.Or(s.hostExists(path, t.Point.Host), s.validateReachable(path, t))
 }
 
 // validateHosts checks the hosts of a fault. A link can also begin at a node.
@@ -226,7 +226,7 @@ func (s *Scenario) validateHosts(m *mistakes, path string, f faults.Spec, mayBeL
 func (s *Scenario) validateLinkEnds(path, from string, nodes []string) *problem {
 	for i, n := range nodes {
 		at := fmt.Sprintf("%s.nodes[%d]", path, i)
-		if p := first(
+		if p := cmp.Or(
 			must(n != cluster.Resource, at, "there is no link from %s to %s", from, n),
 			must(n != from || len(nodes) > 1, at, "there is no link from %s to itself", from),
 		); p != nil {
@@ -270,7 +270,7 @@ func (s *Scenario) validateOtherServers(path string, f faults.Spec, kind faults.
 		if server == "" {
 			continue
 		}
-		if p := first(
+		if p := cmp.Or(
 			must(len(f.Commands) == 0, path+".commands", "only Redis commands can be matched, but %s is %s: remove commands", n, server),
 			must(works, path+".nodes", "%s works only on Redis, but %s is %s", f.Kind, n, server),
 		); p != nil {

@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/lockspec"
+	embedded "lockchaos/libraries"
 )
 
 // This file reads the locks of the catalogue of libraries: NAME[@VERSION][:OPTION=VALUE]…
@@ -92,6 +93,6 @@ func scenarioOfBug(file string) []byte {
 	if !inLibraries || !strings.HasSuffix(name, ".scenario.yaml") {
 		return nil
 	}
-	source, _ := fs.ReadFile(libraries.Bugs(), name) // the caller reports a missing file
+	source, _ := fs.ReadFile(embedded.Bugs, name) // the caller reports a missing file
 	return source
 }

@@ -313,9 +313,7 @@ func (s *Suite) entry(c Catalogue, at string, e Entry) ([]*Scenario, error) {
 		if s.embedded {
 			return nil, s.at(wrong(at, fmt.Sprintf("%q: a built-in suite cannot name files", arg)))
 		}
-		if !filepath.IsAbs(arg) {
-			arg = filepath.Join(filepath.Dir(s.file), arg)
-		}
+		arg = s.Beside(arg)
 		if source, err := yamlfile.Read(arg); err == nil && isSuite(source, arg) {
 			return nil, s.at(wrong(at, fmt.Sprintf("%s is a suite, but a suite can list only scenarios", arg)))
 		}

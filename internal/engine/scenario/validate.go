@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -50,16 +51,6 @@ func oneOf(path, value string, allowed []string) *problem {
 		return nil
 	}
 	return wrong(path, fmt.Sprintf("%q%s", value, nearest.Instead(value, allowed)))
-}
-
-// first returns the first problem that is not nil, or nil.
-func first(ps ...*problem) *problem {
-	for _, p := range ps {
-		if p != nil {
-			return p
-		}
-	}
-	return nil
 }
 
 // topology has the keys that decide which nodes a scenario has.
@@ -343,7 +334,7 @@ func validateFinding(path, id string) *problem {
 		return p
 	}
 	if has {
-		return first(
+		return cmp.Or(
 			oneOf(path, cause, causes),
 			must(id == checker.DoubleGrant || id == checker.EarlyLoss, path, "%s has no cause, only %s and %s have one", id, checker.DoubleGrant, checker.EarlyLoss),
 		)

@@ -63,7 +63,7 @@ func (s *Scenario) WithLockAs(text, name string) (*Scenario, error) {
 	if set := s.Lock.Set(); len(set) > 0 {
 		return nil, fmt.Errorf("%s needs its own lock, with the option %s", s.Name, strings.Join(set, ", "))
 	}
-	sys := (&Scenario{Lock: l}).system()
+	sys := l.Topology()
 	factor, otherService := 1, sys.Service != ""
 	if sys.Durable && s.losesData() {
 		return nil, fmt.Errorf("%s tests a server that forgets its locks, but %s keeps them on disk", s.Name, l.Name())

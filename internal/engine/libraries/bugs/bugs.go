@@ -2,6 +2,7 @@
 package bugs
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,6 +15,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"lockchaos/internal/engine/libraries"
+	embedded "lockchaos/libraries"
 )
 
 // Bug is one file of the record. Its keys follow https://ossf.github.io/osv-schema/.
@@ -109,7 +111,7 @@ const (
 
 // All returns the bugs, sorted by library and name.
 var All = sync.OnceValue(func() []*Bug {
-	all, err := read(libraries.Bugs())
+	all, err := read(embedded.Bugs)
 	if err != nil {
 		panic(err) // the files are part of the program
 	}
@@ -146,6 +148,15 @@ func (b *Bug) Name() string { return strings.TrimSuffix(path.Base(b.File), ".yam
 
 // FullName returns LIBRARY/BUG, as results and answers have it.
 func (b *Bug) FullName() string { return b.Library.Name + "/" + b.Name() }
+
+// Seen returns the lock on which we saw the bug, as the flag --lock takes it. It is "" if the scenario
+// names its own host.
+func (b *Bug) Seen() string {
+	if b.Lock == "none" {
+		return ""
+	}
+	return cmp.Or(b.Lock, b.Library.Name+"@"+b.Affected[0].Versions[0])
+}
 
 func (b *Bug) check() error {
 	id := "x_lockchaos-" + b.Library.Name + "-" + b.Name()

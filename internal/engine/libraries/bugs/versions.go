@@ -39,7 +39,7 @@ func OfHost(command []string, nodes int, least Reach) []*Bug {
 	if host == nil {
 		return nil
 	}
-	ecosystem, pkg := host.Ecosystem(), host.Library().PackageOf(host.Form())
+	ecosystem, pkg := host.Library().Ecosystem, host.Library().PackageOf(host.Form())
 	return slices.DeleteFunc(Of(ecosystem, pkg), func(b *Bug) bool {
 		ruledOut := b.Needs == EvenNodes && (nodes == 0 || nodes%2 == 1)
 		return ruledOut || !b.InForm(host.Form()) || b.In(ecosystem, pkg, host.Version()) < least

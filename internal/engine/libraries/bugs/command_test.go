@@ -1,20 +1,10 @@
 package bugs
 
 import (
-	"cmp"
 	"path"
 	"strconv"
 	"strings"
 )
-
-// Seen returns the lock on which we saw the bug, as the flag --lock takes it. It is "" if the scenario
-// names its own host.
-func (b *Bug) Seen() string {
-	if b.Lock == "none" {
-		return ""
-	}
-	return cmp.Or(b.Lock, b.Library.Name+"@"+b.Affected[0].Versions[0])
-}
 
 // Command returns the arguments of chaos that show the bug on a lock, from the root of the repository.
 // It returns nil for a bug without such a command.
