@@ -21,6 +21,7 @@ import (
 	"lockchaos/internal/history"
 	"lockchaos/internal/report"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/input"
 )
 
 const checkHelp = `check judges saved runs again with the rules of this version of chaos, and replaces their saved verdicts. It reads the history of each run, which is the log of all its events, so it needs no servers.
@@ -169,8 +170,7 @@ func check(ctx context.Context, path string) ([]*results.Assessment, error) {
 
 // hasManifest reports whether path is the history in a run directory.
 func hasManifest(path string) bool {
-	_, err := os.Stat(filepath.Join(filepath.Dir(path), results.ManifestFile))
-	return err == nil && strings.TrimSuffix(filepath.Base(path), history.Packed) == results.HistoryFile
+	return input.Exists(filepath.Join(filepath.Dir(path), results.ManifestFile)) && strings.TrimSuffix(filepath.Base(path), history.Packed) == results.HistoryFile
 }
 
 // judgeFile judges a history without a manifest. No verdict is documented for such a run, so safe and

@@ -3,9 +3,9 @@ package cli
 import (
 	"bytes"
 	"maps"
-	"os"
 
 	"lockchaos/examples/ci"
+	"lockchaos/internal/text/input"
 )
 
 // This file gives chaos init the jobs of examples/ci.
@@ -25,7 +25,7 @@ func ciJobs(service string) (files map[string][]byte, err error) {
 		if files[place], err = ci.Files.ReadFile(name); err != nil {
 			return nil, err
 		}
-		if exists("go.mod") && !exists("package.json") { // setup.sh needs npm for the latter
+		if input.Exists("go.mod") && !input.Exists("package.json") { // setup.sh needs npm for the latter
 			files[place] = bytes.Replace(files[place], []byte(nodeImage), []byte(goImage), 1)
 		}
 	}
@@ -37,8 +37,3 @@ const (
 	nodeImage = "node:26-bookworm # it has Node, Python, git and curl"
 	goImage   = "golang:1 # it has Go, git and curl, and setup.sh adds Python"
 )
-
-func exists(file string) bool {
-	_, err := os.Stat(file)
-	return err == nil
-}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/redact"
 )
 
@@ -43,7 +44,7 @@ func (o *Opened) borrow(root *os.Root) {
 // only in its own place.
 func (o *Opened) useInterpreter(name string) bool {
 	own := receiversFile(name)
-	if !redact.IsLauncher(filepath.Base(own)) || !isFile(own) {
+	if !redact.IsLauncher(filepath.Base(own)) || !input.IsFile(own) {
 		return false
 	}
 	o.programs = filepath.Dir(own)
@@ -54,7 +55,7 @@ func (o *Opened) useInterpreter(name string) bool {
 func receiversFile(name string) string {
 	dir, err := os.Getwd()
 	for err == nil && filepath.IsLocal(name) && dir != "/" {
-		if _, missing := os.Stat(filepath.Join(dir, name)); missing == nil {
+		if input.Exists(filepath.Join(dir, name)) {
 			return filepath.Join(dir, name)
 		}
 		dir = filepath.Dir(dir)

@@ -73,7 +73,7 @@ func (p *project) goProgram(file string) goProgram {
 // above returns the nearest file of a name in dir or above it, up to top. It returns "" if there is none.
 func above(dir, top, name string) string {
 	for ; below(top, dir); dir = filepath.Dir(dir) {
-		if file := filepath.Join(dir, name); isFile(file) {
+		if file := filepath.Join(dir, name); input.IsFile(file) {
 			return file
 		}
 		if dir == top {
@@ -155,7 +155,7 @@ func (o *Opened) goWork(dir string) (string, error) {
 // lacking names each withheld file of which the receiver has no copy. The compiler may blame something else.
 func (o *Opened) lacking() (lines string) {
 	for _, name := range o.index.LeftOut {
-		if !isFile(filepath.Join(o.Host, name)) {
+		if !input.IsFile(filepath.Join(o.Host, name)) {
 			lines += fmt.Sprintf("The sender has withheld %q, and you have no copy.\n", name)
 		}
 	}

@@ -139,9 +139,9 @@ func (in *included) isGenerated(file string) bool {
 	name := filepath.Base(file)
 	var call results.Result
 	_ = results.Load(file, results.ResultFile, &call) // most folders have none
-	return slices.Contains(packageFolders, name) || name == "__pycache__" || exists(filepath.Join(file, "pyvenv.cfg")) ||
+	return slices.Contains(packageFolders, name) || name == "__pycache__" || input.Exists(filepath.Join(file, "pyvenv.cfg")) ||
 		file == in.built.file && in.built.source != "" || call.Format == results.ResultFormat || filepath.Ext(name) == Extension ||
-		exists(filepath.Join(file, results.ManifestFile)) && exists(results.HistoryPath(file))
+		input.Exists(filepath.Join(file, results.ManifestFile)) && input.Exists(results.HistoryPath(file))
 }
 
 var (

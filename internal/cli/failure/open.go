@@ -21,7 +21,7 @@ func Is(file string) bool {
 	if unzippedAt(file) != "" {
 		return true
 	}
-	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
+	if !input.IsFile(file) {
 		return false
 	}
 	f, err := os.Open(file)

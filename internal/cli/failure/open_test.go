@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"lockchaos/internal/text/input"
 )
 
 type member struct {
@@ -118,7 +120,7 @@ func TestOpenTakesOnlyData(t *testing.T) {
 	if strings.Contains(all, "b.py") {
 		t.Error("the host was unpacked, although nobody replays it")
 	}
-	if err := o.unpack(t.Context(), ""); err != nil || !isFile(filepath.Join(o.Host, "a/b.py")) {
+	if err := o.unpack(t.Context(), ""); err != nil || !input.IsFile(filepath.Join(o.Host, "a/b.py")) {
 		t.Errorf("the host was not unpacked: %v", err)
 	}
 }

@@ -3,7 +3,6 @@ package failure
 import (
 	"cmp"
 	"context"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -54,8 +53,8 @@ func NamesFiles(command []string, folder string) bool {
 	for _, w := range redact.Split(command) {
 		name, _, _ := strings.Cut(strings.TrimSuffix(w.Public, "/*"), ":")
 		module := within(folder, strings.ReplaceAll(name, ".", "/"))
-		isModule := !strings.Contains(name, "/") && name != "." && (exists(module) || exists(module+".py"))
-		if name != "" && !redact.IsLauncher(name) && (exists(within(folder, name)) || isModule) {
+		isModule := !strings.Contains(name, "/") && name != "." && (input.Exists(module) || input.Exists(module+".py"))
+		if name != "" && !redact.IsLauncher(name) && (input.Exists(within(folder, name)) || isModule) {
 			return true
 		}
 	}
@@ -79,7 +78,7 @@ func (p *project) describe(ctx context.Context, dir string, command []string) in
 		x.Dirty = true
 	}
 	for _, w := range redact.Split(command) {
-		if file := within(p.folder, w.Public); w.IsProgram && redact.IsLauncher(file) && isFile(file) && below(p.root, file) {
+		if file := within(p.folder, w.Public); w.IsProgram && redact.IsLauncher(file) && input.IsFile(file) && below(p.root, file) {
 			x.LeftOut = append(x.LeftOut, relative(p.root, file)) // a virtual environment
 		}
 	}
@@ -138,13 +137,3 @@ func relative(from, to string) string {
 }
 
 func below(dir, file string) bool { return filepath.IsLocal(relative(dir, file)) }
-
-func exists(file string) bool {
-	_, err := os.Stat(file)
-	return err == nil
-}
-
-func isFile(file string) bool {
-	info, err := os.Stat(file)
-	return err == nil && info.Mode().IsRegular()
-}

@@ -106,7 +106,7 @@ func TestRestoreChoosesTheCode(t *testing.T) {
 			}
 			continue
 		}
-		if code, _ := os.ReadFile(filepath.Join(folder, "a.py")); string(code) != c.want || !isFile(filepath.Join(folder, "settings.py")) {
+		if code, _ := os.ReadFile(filepath.Join(folder, "a.py")); string(code) != c.want || !input.IsFile(filepath.Join(folder, "settings.py")) {
 			t.Errorf("%+v: got %q in %s", c, code, folder)
 		}
 	}

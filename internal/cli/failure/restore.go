@@ -70,7 +70,7 @@ func (o *Opened) Restore(ctx context.Context, use Use) (folder, about string, er
 		return "", "", err
 	}
 	folder = filepath.Join(o.Host, o.index.Folder)
-	if code := o.code(); code != "" && !exists(filepath.Join(o.Host, code)) {
+	if code := o.code(); code != "" && !input.Exists(filepath.Join(o.Host, code)) {
 		return "", "", fmt.Errorf("the file lacks the adapter's code (%s). %s", oneLine(code), o.whereCodeIs())
 	}
 	about += List(o.HostFiles)
@@ -145,7 +145,7 @@ func (o *Opened) export(ctx context.Context, clone git.Clone) error {
 }
 
 // isGoVendor reports whether go mod vendor has written a folder. It has copies of the working tree's other modules.
-func isGoVendor(dir string) bool { return isFile(filepath.Join(dir, "modules.txt")) }
+func isGoVendor(dir string) bool { return input.IsFile(filepath.Join(dir, "modules.txt")) }
 
 // unpack writes the packed files. clone is empty unless the folder has an export of it.
 func (o *Opened) unpack(ctx context.Context, clone git.Clone) error {

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/program"
 	"lockchaos/internal/text/redact"
@@ -42,7 +43,7 @@ func scrubber(m *results.Manifest, was, now lock, root string) rewriter {
 		switch {
 		case root != "/" && below(root, file):
 			return before + "." + strings.TrimPrefix(file, root)
-		case rest == "" || !exists("/"+top): // the name of a lock can look like a path
+		case rest == "" || !input.Exists("/"+top): // the name of a lock can look like a path
 			return match
 		case filepath.Clean(file) == home:
 			return before + "~"

@@ -7,6 +7,8 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+
+	"lockchaos/internal/text/input"
 )
 
 // unzippedAt returns the folder of an unzipped failure file if dir is that folder or its run, and otherwise "".
@@ -15,7 +17,7 @@ func unzippedAt(dir string) string {
 	if filepath.Base(top) == runFolder {
 		top = filepath.Dir(top)
 	}
-	if err != nil || !isFile(filepath.Join(top, indexFile)) {
+	if err != nil || !input.IsFile(filepath.Join(top, indexFile)) {
 		return ""
 	}
 	return top
@@ -41,7 +43,7 @@ func openUnzipped(dir, repeat string) (*Opened, error) {
 	}
 	o, err := lay(files, repeat)
 	host := filepath.Join(top, hostFolder)
-	if _, missing := os.Stat(host); err != nil || missing != nil {
+	if err != nil || !input.Exists(host) {
 		return o, err
 	}
 	o.Host, o.packed = host, nil

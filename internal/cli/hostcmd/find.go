@@ -20,6 +20,7 @@ import (
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/program"
 	"lockchaos/internal/text/redact"
 )
@@ -62,8 +63,7 @@ func Find(command []string) error {
 // word may be any value, so the answer only helps to choose between two folders.
 func FitsHere(command []string) bool {
 	return Find(command) == nil && !slices.ContainsFunc(command[min(1, len(command)):], func(word string) bool {
-		_, missing := os.Stat(word)
-		return missing != nil && !strings.HasPrefix(word, "-") && !strings.Contains(word, " ") && slices.Contains(scripts, filepath.Ext(word))
+		return !input.Exists(word) && !strings.HasPrefix(word, "-") && !strings.Contains(word, " ") && slices.Contains(scripts, filepath.Ext(word))
 	})
 }
 

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/text/input"
 )
 
 // Borrow gives the tree a file or a folder of the receiver. It fails if the name is taken. root is that of Dir.
@@ -18,13 +20,13 @@ func (t *Tree) Borrow(root *os.Root, name, own string) error {
 	}
 	target, isOwn := inside(t.Clone, resolved(own))
 	switch {
-	case path.Base(name) == nodeModules && t.mayRun(node) && isFolder(own):
+	case path.Base(name) == nodeModules && t.mayRun(node) && input.IsFolder(own):
 		return t.mirror(root, name, own, strings.TrimSuffix(own, "/"+name))
 	case isOwn && target != name && isLink(own) && t.has(target):
 		return root.Symlink(t.path(target), name)
-	case isFolder(own) && t.mayRun(node) && t.jsProject().loads(name):
+	case input.IsFolder(own) && t.mayRun(node) && t.jsProject().loads(name):
 		return t.copyFolder(root, name, own)
-	case !isFolder(own) && slices.Contains(scriptEndings, path.Ext(name)):
+	case !input.IsFolder(own) && slices.Contains(scriptEndings, path.Ext(name)):
 		return copyFile(root, name, own)
 	}
 	return root.Symlink(own, name)

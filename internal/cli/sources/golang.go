@@ -14,6 +14,7 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"lockchaos/internal/sys/subprocess"
+	"lockchaos/internal/text/input"
 )
 
 // goModules returns the folder of each Go module of the tree, by its path.
@@ -141,7 +142,7 @@ func (t *Tree) findGoWork(dir string) string {
 
 // above returns the nearest file of a name in dir or above it, or "".
 func above(dir, name string) string {
-	for ; !exists(filepath.Join(dir, name)); dir = filepath.Dir(dir) {
+	for ; !input.Exists(filepath.Join(dir, name)); dir = filepath.Dir(dir) {
 		if dir == filepath.Dir(dir) {
 			return ""
 		}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/text/input"
 )
 
 const nodeModules = "node_modules"
@@ -64,7 +66,7 @@ func (t *Tree) ownPackage(pkg, file, top string) string {
 	case strings.HasPrefix(pkg, "."):
 	case !isCopy && isOwn && t.Tracks(name):
 		return name
-	case dir != "" && t.Tracks(dir) && isFolder(t.path(dir)) && (!isCopy || isLocal && !t.isCopyOf(dir, target)):
+	case dir != "" && t.Tracks(dir) && input.IsFolder(t.path(dir)) && (!isCopy || isLocal && !t.isCopyOf(dir, target)):
 		return dir
 	case !js.imported[pkg]:
 	case isCopy && dir != "" && (slices.Contains(t.Changed, dir) || t.Tracks(dir) && !t.isCopyOf(dir, target)):
@@ -84,7 +86,7 @@ func (t *Tree) Tracks(name string) bool {
 
 // isCopyOf reports whether the code in another folder is that of a folder of the tree. A copy may lack files, such as tests.
 func (t *Tree) isCopyOf(dir, other string) bool {
-	if !isFolder(t.path(dir)) { // an archive
+	if !input.IsFolder(t.path(dir)) { // an archive
 		return true
 	}
 	same := true
@@ -111,7 +113,7 @@ func (t *Tree) checkDependents(own string, borrowed, redirected []string) {
 		if dir == "" {
 			dir, _ = inside(t.Clone, resolved(file))
 		}
-		return exists(file) && (len(t.Changed) > 0 && slices.ContainsFunc(t.Changed, func(name string) bool { return isAtOrBelow(dir, name) }) || !t.isCopyOf(dir, file))
+		return input.Exists(file) && (len(t.Changed) > 0 && slices.ContainsFunc(t.Changed, func(name string) bool { return isAtOrBelow(dir, name) }) || !t.isCopyOf(dir, file))
 	}
 	for _, pkg := range borrowed {
 		target := resolved(filepath.Join(own, pkg))

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"lockchaos/internal/sys/subprocess"
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/redact"
 )
@@ -117,7 +118,7 @@ func (t *Tree) pythonCall() (start []string, runs string) {
 // locate asks the interpreter for the place of each module that is not in the standard library.
 func (t *Tree) locate(ctx context.Context, start []string, runs string, names []string) (found []pythonModule, err error) {
 	folder := t.path(t.Folder)
-	if script := filepath.Join(folder, runs); runs != "" && exists(script) && !isFolder(script) {
+	if script := filepath.Join(folder, runs); runs != "" && input.Exists(script) && !input.IsFolder(script) {
 		folder = filepath.Dir(resolved(script))
 	}
 	question, _ := json.Marshal(map[string]any{"folder": folder, "names": names}) // texts always have a JSON form
@@ -196,7 +197,7 @@ func (t *Tree) counterpart(m pythonModule, modules map[string][]string) (name st
 		return "", isImported
 	case !isImported:
 	case m.Installed:
-		if namesakes := modules[path.Base(suffix)]; slices.ContainsFunc(namesakes, func(name string) bool { return isFolder(t.path(name)) }) {
+		if namesakes := modules[path.Base(suffix)]; slices.ContainsFunc(namesakes, func(name string) bool { return input.IsFolder(t.path(name)) }) {
 			t.doubtDependencies("Python loads %s from %s, although the sender has a package of that name", m.Name, m.Place)
 		}
 	case isOwn && slices.ContainsFunc(t.Changed, func(changed string) bool { return isAtOrBelow(name, changed) || isAtOrBelow(changed, name) }):

@@ -60,7 +60,7 @@ func (t *Tree) path(name string) string { return filepath.Join(t.Dir, name) }
 func (t *Tree) has(name string) bool {
 	entries, err := os.ReadDir(t.path(name))
 	if err != nil {
-		return exists(t.path(name))
+		return input.Exists(t.path(name))
 	}
 	return len(entries) > 0
 }
@@ -110,14 +110,4 @@ func resolved(file string) string {
 		return filepath.Clean(file)
 	}
 	return target
-}
-
-func exists(file string) bool {
-	_, err := os.Stat(file)
-	return err == nil
-}
-
-func isFolder(file string) bool {
-	info, err := os.Stat(file)
-	return err == nil && info.IsDir()
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/redact"
 )
@@ -39,7 +40,7 @@ func (t *Tree) Inspect(untracked []string) {
 			if t.isInPlace() && t.mayRun(node) {
 				t.inspectPackages(name, own)
 			}
-		case exists(filepath.Join(own, "composer", "autoload_real.php")) && t.mayRun(otherRuntime):
+		case input.Exists(filepath.Join(own, "composer", "autoload_real.php")) && t.mayRun(otherRuntime):
 			t.checkLoader(name, ".php")
 		case strings.HasPrefix(path.Base(name), ".pnp.") && t.mayRun(node):
 			t.checkLoader(name, jsEndings...)
@@ -68,14 +69,14 @@ func (t *Tree) isBuildOutput(name string) bool {
 	own, stem := filepath.Join(t.Clone, name), strings.TrimSuffix(name, path.Ext(name))
 	hasSource := slices.ContainsFunc(t.Files, func(f string) bool { return strings.HasPrefix(f, stem+".") && compiled.MatchString(f) })
 	isProgram := path.Ext(name) == "" && t.commandNames(name)
-	if exists(filepath.Join(own, "pyvenv.cfg")) || isLink(own) || !isFolder(own) && !built.MatchString(name) && !hasSource && !isProgram {
+	if input.Exists(filepath.Join(own, "pyvenv.cfg")) || isLink(own) || !input.IsFolder(own) && !built.MatchString(name) && !hasSource && !isProgram {
 		return false
 	}
 	module, _, _ := strings.Cut(path.Base(name), ".")
 	if path.Ext(name) == ".class" {
 		return t.mayRun(otherRuntime)
 	}
-	isPython := !isFolder(own) || exists(filepath.Join(own, "__init__.py"))
+	isPython := !input.IsFolder(own) || input.Exists(filepath.Join(own, "__init__.py"))
 	return t.commandNames(name) || t.mayRun(node) && t.jsProject().loads(name) || isPython && t.mayRun(python) && t.pythonImports()[module]
 }
 

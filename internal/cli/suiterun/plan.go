@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -92,8 +91,7 @@ func commandBeside(suite *scenario.Suite, text string) string {
 		return text
 	}
 	return spec.WithWords(func(word string) string {
-		_, missing := os.Stat(word)
-		if _, err := os.Stat(suite.Beside(word)); missing != nil && err == nil && strings.ContainsAny(word, "./") {
+		if !input.Exists(word) && input.Exists(suite.Beside(word)) && strings.ContainsAny(word, "./") {
 			return suite.Beside(word)
 		}
 		return word

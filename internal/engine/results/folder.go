@@ -3,6 +3,8 @@ package results
 import (
 	"os"
 	"path/filepath"
+
+	"lockchaos/internal/text/input"
 )
 
 // SetFolder notes that the host of the run in dir has started in the current folder.
@@ -21,7 +23,6 @@ func (m *Manifest) HostFolder(dir string) string {
 
 // realPath returns an absolute path without symbolic links, or "".
 func realPath(path string) string {
-	path, _ = filepath.Abs(path) // after an error, both return ""
-	path, _ = filepath.EvalSymlinks(path)
+	path, _ = input.RealPath(path)
 	return path
 }

@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"reflect"
 	"regexp"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"lockchaos/faults"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/engine/distribution"
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/yamlfile"
 )
 
@@ -88,8 +88,7 @@ func isLaw(text string) bool {
 	if _, err := time.ParseDuration(text); err == nil {
 		return false
 	}
-	info, err := os.Stat(text)
-	return err == nil && info.Mode().IsRegular()
+	return input.IsFile(text)
 }
 
 // withTimes returns the file with a time in place of each law. draw returns the seconds for a law.

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"lockchaos/internal/text/input"
 )
 
 var npm = Toolchain{
@@ -77,14 +79,10 @@ func fetchNPM(ctx context.Context, f Folder) error {
 
 // projectNPMRC returns the nearest .npmrc that is in the working directory, or beside a package.json above it.
 func projectNPMRC() string {
-	exists := func(path string) bool {
-		_, err := os.Stat(path)
-		return err == nil
-	}
 	start, _ := os.Getwd() // without one, there is no project
 	for dir := start; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-		isProject := dir == start || exists(filepath.Join(dir, "package.json"))
-		if file := filepath.Join(dir, ".npmrc"); isProject && exists(file) {
+		isProject := dir == start || input.Exists(filepath.Join(dir, "package.json"))
+		if file := filepath.Join(dir, ".npmrc"); isProject && input.Exists(file) {
 			return file
 		}
 	}
