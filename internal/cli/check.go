@@ -71,7 +71,7 @@ func checkCommand() *cobra.Command {
 			if kept := slices.DeleteFunc(slices.Clone(all), func(a *results.Assessment) bool { return !a.Kept }); len(kept) > 0 {
 				fmt.Fprintf(cmd.OutOrStdout(), "\nNot judged again: %d of %d runs. Their histories (version 1) have no record of the servers.\nThey keep their saved verdicts, and their files are unchanged.\n", len(kept), len(all))
 			}
-			code := exit.Code(outcome(uncounted))
+			code := worstExitCode(uncounted)
 			for _, r := range notPassed(args...) {
 				words, own := "did not pass: "+r.Answer, r.ExitCode
 				if !r.Complete {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,7 +12,6 @@ import (
 	"lockchaos/internal/cli/pair"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/text/clean"
-	"lockchaos/internal/text/nearest"
 	"lockchaos/internal/text/redact"
 )
 
@@ -36,12 +34,9 @@ Each argument is a folder with results, a failure file, or "latest". "compare la
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			format, err := formatOf(cmd, format, file)
+			format, err := formatOf(cmd, format, file, names)
 			if err != nil {
 				return err
-			}
-			if !slices.Contains(names, format) {
-				return exit.Usage(fmt.Errorf("--format %q%s", format, nearest.Instead(format, names)))
 			}
 			if failOn != "" && failOn != "new" {
 				return exit.Usage(fmt.Errorf("--fail-on %q: expected new", failOn))

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -22,17 +21,14 @@ import (
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/worker"
 	"lockchaos/internal/text/clean"
-	"lockchaos/internal/text/nearest"
 )
 
 type exploreFlags struct {
 	explore.Options // of experiment, once it is read
 	experiment      experiment.Experiment
 
-	shard, results, format string
-	into                   string
-	verbose                bool
-	heading                *results.Result
+	outputFlags
+	heading *results.Result
 }
 
 func exploreCommand() *cobra.Command { return new(exploreFlags).command() }
@@ -76,9 +72,8 @@ func (f *exploreFlags) command() *cobra.Command {
 	f.experiment.AddFlags(flags)
 	flags.StringVar(&f.shard, "shard", "", "run only one part of the search, such as 0/4 for the first of four parts; chaos merge joins the results")
 	flags.StringVar(&f.format, "format", "terminal", "the format of the report: "+strings.Join(show.Formats()[1:], ", ")+"; all other output then goes to standard error")
-	flags.StringVar(&f.results, "results", results.DefaultRoot, resultsHelp)
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "show every trigger of each bug, with its Redis or SQL commands")
-	call.AddInto(flags, &f.into)
+	f.addFolders(flags)
 	return withLockHint(cmd)
 }
 
@@ -90,11 +85,10 @@ func (f *exploreFlags) read(cmd *cobra.Command) (err error) {
 	if f.Options, err = explore.OptionsOf(f.experiment); err != nil {
 		return err
 	}
-	run := runFlags{shard: f.shard}
-	if err := cmp.Or(run.readShard(cmd.Flags().Changed), call.CheckRoot(f.results)); err != nil {
+	if err := cmp.Or(f.readShard(), call.CheckRoot(f.results)); err != nil {
 		return err
 	}
-	f.Shard = run.part
+	f.Shard = f.part
 	if f.heading, err = f.Heading(); err != nil {
 		return err
 	}
@@ -108,10 +102,8 @@ func (f *exploreFlags) check() error {
 		return errors.New("explore needs a lock, such as --lock \"python3 my_lock.py\" or --lock redlock")
 	case e.Jobs.Value > maxJobs:
 		return fmt.Errorf("--jobs %d: expected 1 to %d", e.Jobs.Value, maxJobs)
-	case !slices.Contains(show.Formats(), f.format):
-		return fmt.Errorf("--format %q%s", f.format, nearest.Instead(f.format, show.Formats()))
 	}
-	return nil
+	return checkFormat(f.format, show.Formats())
 }
 
 func (f *exploreFlags) explore(ctx context.Context, stdout io.Writer) error {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -32,7 +31,6 @@ import (
 
 type hammerFlags struct {
 	runFlags
-	locks    []string // those of --locks and --lock
 	ownRedis stagingFlags
 }
 
@@ -66,8 +64,6 @@ func (f *hammerFlags) command() *cobra.Command {
 	f.ownRedis.add(flags)
 	flags.StringVar(&f.shard, "shard", "", "with random faults, run only part `I/N`, such as 0/4; chaos merge joins the parts")
 	flags.StringVar(&f.format, "format", "terminal", "terminal, comment, html, markdown or json")
-	flags.StringVar(&f.results, "results", results.DefaultRoot, resultsHelp)
-	call.AddInto(flags, &f.into)
 	return withLockHint(cmd)
 }
 
@@ -76,7 +72,7 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Plan
 	if err := cmp.Or(f.Read(f.flags), f.readStaging()); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(f.check(), f.readShard(f.flags.Changed)); err != nil {
+	if err := cmp.Or(f.check(), f.readShard()); err != nil {
 		return nil, err
 	}
 	e := f.Experiment
@@ -116,10 +112,6 @@ func (f *hammerFlags) plan(checkHost func(command []string) error) (*hammer.Plan
 }
 
 func (f hammerFlags) hammer(ctx context.Context, c *hammer.Plan, out io.Writer) error {
-	if err := missingPrograms(f.locks); err != nil {
-		return err
-	}
-	log.SetOutput(io.Discard) // the simulated libraries report each connection
 	batch, needed := c.Batch()
 	if !f.Locks.Given && !f.Lock.Given { // the user has asked for none of these locks by name
 		needed = nil
@@ -132,16 +124,11 @@ func (f hammerFlags) hammer(ctx context.Context, c *hammer.Plan, out io.Writer) 
 	}
 	var leftOut strings.Builder
 	jobs := batch.Jobs
-	err := f.inWorld(ctx, batch, needed, &leftOut, func(batch runner.Batch) error {
-		r := call.Heading(c.Describe(), call.Of(results.KindHammer, f.flags))
-		if err := call.Begin(r, f.results, f.into); err != nil {
-			return err
-		}
-		batch.Dir = r.Dir
+	err := f.runComparison(ctx, c.Describe(), batch, needed, &leftOut, func(batch runner.Batch) error {
 		if batch.IsSimulated() { // unlike run, hammer simulates on several threads
 			batch.Jobs = jobs
 		}
-		return call.EndWithReports(ctx, r, f.show(ctx, c, batch, out))
+		return f.show(ctx, c, batch, out)
 	})
 	for line := range strings.Lines(leftOut.String()) {
 		if strings.HasPrefix(line, notePrefix) { // the answer names the locks and faults that were left out

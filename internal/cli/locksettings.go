@@ -28,11 +28,6 @@ var (
 		{"maxmemory=2gb", "Sets one Redis setting, by the name that it has in Redis."},
 		{"stock", "Uses all defaults of Redis and of the client, including Sentinel's down-after of 30s. --down-after and --persistence still apply."},
 	}
-	managedSettings = []lockSetting{
-		{"gap=15s", "Sets how long no server is reachable during the fault dropped (default: a quarter of the TTL). A gap longer than the TTL never causes a violation."},
-		{"lag=false", "Gives the replica all writes before it takes over, as MemoryDB promises. By default, the replica lacks the latest writes."},
-		{"no_wait=true", "Makes the servers refuse the command WAIT, as ElastiCache Serverless does."},
-	}
 )
 
 func settingRows(settings []lockSetting) string {

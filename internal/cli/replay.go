@@ -154,7 +154,7 @@ func (r *replayFlags) simulated(ctx context.Context, saved *replay.Saved) error 
 		}
 		return supervise(ctx, append(args, "--", saved.Dir), os.Stdout)
 	}
-	simulate(ctx, func(bubble func(func())) int {
+	simulateUntil(ctx, nothingToSave, func(bubble func(func())) int {
 		return exit.Finish(r.Again(ctx, saved, func(run runner.Run, w io.Writer) error {
 			return run.DoIn(bubble, runner.Simulated, w)
 		}))

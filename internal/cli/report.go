@@ -23,16 +23,23 @@ import (
 	"lockchaos/internal/text/redact"
 )
 
-// formatOf returns the value of --format, or the format that the file name implies.
-func formatOf(cmd *cobra.Command, format, file string) (string, error) {
+func checkFormat(format string, allowed []string) error {
+	if slices.Contains(allowed, format) {
+		return nil
+	}
+	return fmt.Errorf("--format %q%s", format, nearest.Instead(format, allowed))
+}
+
+// formatOf returns the value of --format, or the format that the file name implies. It must be one of allowed.
+func formatOf(cmd *cobra.Command, format, file string, allowed []string) (string, error) {
 	ending := filepath.Ext(file)
 	if cmd.Flags().Changed("format") || ending == "" {
-		return format, nil
+		return format, exit.Usage(checkFormat(format, allowed))
 	}
 	var endings []string
 	for _, r := range show.Renderings() {
 		if filepath.Ext(r.File) == ending {
-			return r.Format, nil
+			return r.Format, exit.Usage(checkFormat(r.Format, allowed))
 		}
 		endings = append(endings, filepath.Ext(r.File))
 	}
@@ -93,12 +100,9 @@ func reportCommand() *cobra.Command {
 				return err
 			}
 			defer end()
-			format, err := formatOf(cmd, format, file)
+			format, err := formatOf(cmd, format, file, names)
 			if err != nil {
 				return err
-			}
-			if !slices.Contains(names, format) {
-				return exit.Usage(fmt.Errorf("--format %q%s", format, nearest.Instead(format, names)))
 			}
 			r, err := resultstore.Gather(args...)
 			if err != nil {

@@ -28,7 +28,6 @@ import (
 	"lockchaos/internal/report"
 	"lockchaos/internal/sys/worker"
 	"lockchaos/internal/text/clean"
-	"lockchaos/internal/text/nearest"
 	"lockchaos/internal/text/program"
 	"lockchaos/workloads"
 )
@@ -38,26 +37,33 @@ const maxJobs = 1000
 
 const yesHelp = "start the program that a saved result or failure file names, without asking; it runs with all your rights"
 
-const resultsHelp = "save the results in this `folder`"
+// outputFlags say where the result of run, explore, hammer or versus goes, and which part of the work it has.
+type outputFlags struct {
+	results, into string
+	format        string
+	verbose       bool
+	shard         string
+	part          *results.Shard // the parsed value of --shard; nil without it
+}
+
+// addFolders adds the flags for the folder of the result.
+func (f *outputFlags) addFolders(flags *pflag.FlagSet) {
+	flags.StringVar(&f.results, "results", results.DefaultRoot, "save the results in this `folder`")
+	call.AddInto(flags, &f.into)
+}
 
 type runFlags struct {
 	experiment.Experiment
+	outputFlags
 	seeds   string
-	results string
-	verbose bool
-	format  string
 	report  io.Writer // gets the report if format is not terminal; otherwise nil
 	remote  remoteFlags
 	staging *stagingFlags // nil without hammer --redis
-
-	shard string
-	into  string
-	flags *pflag.FlagSet
+	locks   []string      // those of --locks and --lock, for hammer and versus
+	flags   *pflag.FlagSet
 
 	failed bool // repeat the runs that were not as expected
 	yes    bool
-	part   *results.Shard // the parsed value of --shard; nil without it
-	save   bool           // whether to save the result of a sweep
 }
 
 func runCommand() *cobra.Command { return new(runFlags).command() }
@@ -93,17 +99,16 @@ func (f *runFlags) command() *cobra.Command {
 	cmd.Flags().BoolVar(&f.failed, "failed", false, "repeat only the parts of the latest result that did not pass")
 	cmd.Flags().BoolVar(&f.yes, "yes", false, yesHelp)
 	cmd.Flags().StringVar(&f.format, "format", "terminal", "the format of the report: "+strings.Join(show.Formats()[1:], ", ")+"; all other output then goes to standard error")
-	cmd.Flags().StringVar(&f.results, "results", results.DefaultRoot, resultsHelp)
-	call.AddInto(cmd.Flags(), &f.into)
 	cmd.Flags().BoolVarP(&f.verbose, "verbose", "v", false, "print each run, the table of all verdicts, and what happened in each run with a violation")
 	return cmd
 }
 
-// addSettings adds the flags for the experiment of a command, and for its servers on other machines.
+// addSettings adds the flags for the experiment of a command, for its servers on other machines, and for its folder.
 func (f *runFlags) addSettings(c experiment.Command, flags *pflag.FlagSet) {
 	f.Experiment, f.flags = experiment.For(c), flags
 	f.AddFlags(flags)
 	f.remote.add(flags)
+	f.addFolders(flags)
 }
 
 // read checks and completes the flags that need no file.
@@ -116,7 +121,7 @@ func (f *runFlags) read(cmd *cobra.Command, args []string) (err error) {
 		return errors.New("--failed accepts no scenarios: it repeats unexpected runs of the latest results")
 	}
 	f.Lock.Value, err = chooseLock(f.Lock.Value, f.Options.Value, f.Nodes.Value)
-	return cmp.Or(f.Read(f.flags), err, f.readShard(given))
+	return cmp.Or(f.Read(f.flags), err, f.readShard())
 }
 
 func (f runFlags) run(ctx context.Context, args []string, out io.Writer) error {
@@ -288,19 +293,16 @@ func (f runFlags) runBatch(ctx context.Context, batch runner.Batch, out io.Write
 	if err != nil {
 		return exit.Harness(err)
 	}
-	return outcome(done)
+	return exit.Quietly(worstExitCode(done))
 }
 
-// outcome returns an error with the worst exit code of the runs, or nil if all are as expected.
-func outcome(as []*results.Assessment) error {
+// worstExitCode returns the worst exit code of the runs.
+func worstExitCode(as []*results.Assessment) int {
 	code := results.ExitExpected
 	for _, a := range as {
 		code = results.Worse(code, a.ExitCode())
 	}
-	if code == results.ExitExpected {
-		return nil
-	}
-	return exit.Quietly(code)
+	return code
 }
 
 func (f runFlags) check() error {
@@ -317,8 +319,8 @@ func (f runFlags) check() error {
 	if f.Command == experiment.Run {
 		formats = show.Formats()
 	}
-	if !slices.Contains(formats, f.format) {
-		return fmt.Errorf("--format %q%s", f.format, nearest.Instead(f.format, formats))
+	if err := checkFormat(f.format, formats); err != nil {
+		return err
 	}
 	if f.Trials.Given && (f.Trials.Value < 1 || f.Trials.Value > experiment.MaxTrials) {
 		return fmt.Errorf("--trials %d: expected 1 to %d", f.Trials.Value, experiment.MaxTrials)
@@ -377,10 +379,9 @@ func (f runFlags) checkSweepFlags(given func(flag string) bool) error {
 	return nil
 }
 
-// readShard parses --shard. It also decides whether to save the result of a sweep.
-func (f *runFlags) readShard(given func(flag string) bool) error {
-	f.save = given("results") || given("shard")
-	if !given("shard") {
+// readShard parses --shard.
+func (f *outputFlags) readShard() error {
+	if f.shard == "" {
 		return nil
 	}
 	s, err := results.ParseShard(f.shard)

@@ -74,7 +74,7 @@ func (f runFlags) sweep(ctx context.Context, args []string, found *selection, se
 		return exit.Usage(runner.ErrNothing)
 	}
 	sweep.Suite, sweep.Machine = found.suite, results.ThisMachine("simulated")
-	if !f.save {
+	if !f.flags.Changed("results") && f.part == nil {
 		return f.runSweep(ctx, args, sweep, "", out)
 	}
 	r := sweep.Describe()

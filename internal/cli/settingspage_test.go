@@ -177,3 +177,10 @@ func TestTheListedSettingsAreTheAcceptedOnes(t *testing.T) {
 		}
 	}
 }
+
+// managedSettings are on the page, but in no help.
+var managedSettings = []lockSetting{
+	{"gap=15s", "Sets how long no server is reachable during the fault dropped (default: a quarter of the TTL). A gap longer than the TTL never causes a violation."},
+	{"lag=false", "Gives the replica all writes before it takes over, as MemoryDB promises. By default, the replica lacks the latest writes."},
+	{"no_wait=true", "Makes the servers refuse the command WAIT, as ElastiCache Serverless does."},
+}

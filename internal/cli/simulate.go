@@ -11,18 +11,13 @@ import (
 	"lockchaos/internal/sys/worker"
 )
 
-// simulate calls f in a process that supports virtual time. It exits the program with the exit code
-// that f returns.
-func simulate(ctx context.Context, f func(bubble func(func())) (exitCode int)) {
-	simulateUntil(ctx, nothingToSave, f)
-}
-
 // nothingToSave is the value of onSignal for commands without results to save.
 func nothingToSave(err error) error { return err }
 
-// simulateUntil is like simulate, but can save results after a signal. If f does not end soon after
-// the signal, simulateUntil calls onSignal with the signal as an error, and prints the error that
-// onSignal returns. If onSignal is nil, simulateUntil waits until f ends.
+// simulateUntil calls f in a process that supports virtual time. It exits the program with the exit
+// code that f returns. If f does not end soon after a signal, simulateUntil calls onSignal with the
+// signal as an error, and prints the error that onSignal returns. onSignal can save results. If it
+// is nil, simulateUntil waits until f ends.
 func simulateUntil(ctx context.Context, onSignal func(error) error, f func(bubble func(func())) (exitCode int)) {
 	if !worker.Inside() {
 		os.Exit(exit.Finish(supervise(ctx, os.Args[1:], os.Stdout)))

@@ -15,7 +15,7 @@ const asBroken = "LOCKCHAOS_TEST_BREAK_DOWN"
 func breakDown(how string) {
 	ctx, stop := interruptible()
 	defer stop()
-	simulate(ctx, func(bubble func(func())) int {
+	simulateUntil(ctx, nothingToSave, func(bubble func(func())) int {
 		bubble(func() {
 			switch how {
 			case "panic":

@@ -30,10 +30,7 @@ import (
 	"lockchaos/internal/text/clean"
 )
 
-type versusFlags struct {
-	runFlags
-	locks []string // those of --locks and --lock
-}
+type versusFlags struct{ runFlags }
 
 var versusFormats = []string{"comment", "html", "json", "markdown", "terminal"}
 
@@ -73,9 +70,7 @@ func (f *versusFlags) command() *cobra.Command {
 	flags := cmd.Flags()
 	f.addSettings(experiment.Versus, flags)
 	flags.StringVar(&f.format, "format", "terminal", "the format of the output: terminal, comment, html, markdown or json; the last three are always saved as files too")
-	flags.StringVar(&f.results, "results", results.DefaultRoot, resultsHelp)
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print all steps and settings, and a line for each run; chaos report -v prints the same later")
-	call.AddInto(flags, &f.into)
 	return withLockHint(cmd)
 }
 
@@ -94,14 +89,10 @@ func (f *versusFlags) plan(checkHost func(command []string) error) (*versus.Comp
 }
 
 func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.Writer) error {
-	if err := missingPrograms(f.locks); err != nil {
-		return err
-	}
 	standard, err := find([]string{suites.Lock}, f.World.Value)
 	if err != nil {
 		return exit.Harness(err)
 	}
-	log.SetOutput(io.Discard) // the libraries whose cost this process measures report each connection
 	progress := clean.NewScreen(os.Stderr)
 	batch := c.Batch()
 	batch.Jobs = f.Jobs.Or(batch.Jobs)
@@ -110,13 +101,24 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	if f.verbose {
 		batch.Progress = report.NewProgress(progress, 0, true)
 	}
-	return f.inWorld(ctx, batch, nil, progress, func(batch runner.Batch) error {
-		r := call.Heading(c.Describe(), call.Of(results.KindVersus, f.flags))
+	return f.runComparison(ctx, c.Describe(), batch, nil, progress, func(batch runner.Batch) error {
+		return f.show(ctx, c, batch, progress, out)
+	})
+}
+
+// runComparison is inWorld for hammer and versus. It gives the batch its folder, and records there how run has ended.
+func (f runFlags) runComparison(ctx context.Context, planned *results.Result, batch runner.Batch, needed []string, notes io.Writer, run func(runner.Batch) error) error {
+	if err := missingPrograms(f.locks); err != nil {
+		return err
+	}
+	log.SetOutput(io.Discard) // the libraries that run in this process report each connection
+	return f.inWorld(ctx, batch, needed, notes, func(batch runner.Batch) error {
+		r := call.Heading(planned, call.Of(planned.Kind, f.flags))
 		if err := call.Begin(r, f.results, f.into); err != nil {
 			return err
 		}
 		batch.Dir = r.Dir
-		return call.EndWithReports(ctx, r, f.show(ctx, c, batch, progress, out))
+		return call.EndWithReports(ctx, r, run(batch))
 	})
 }
 
