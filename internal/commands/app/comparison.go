@@ -36,6 +36,9 @@ type Comparison struct {
 // Stop is one overlapped run.
 type Stop verdict.Stop
 
+// UnmarshalJSON lets verdict upgrade the stop of an earlier release.
+func (s *Stop) UnmarshalJSON(text []byte) error { return (*verdict.Stop)(s).UnmarshalJSON(text) }
+
 // compare judges all rounds.
 func compare(c *verdict.Case) *Comparison {
 	r := verdict.Judge(c, Names{Ignore: c.Ignore}.ignored)
