@@ -108,7 +108,7 @@ func TestFlagsFillWhatTheLockLeavesOpen(t *testing.T) {
 	for text, want := range map[string]string{
 		"single:stock":   "always 0s false",
 		"redlock:stock":  "always 0s false",
-		"sentinel":       "always 2s false",
+		"sentinel":       "always 5s false",
 		"sentinel:stock": "always 5s true",
 		"sentinel:stock:down_after=7s:persistence=none": "none 7s true",
 		"sentinel:appendonly=yes":                       "everysec 5s true",

@@ -76,7 +76,7 @@ func (l *lock) proportions() []*lock {
 			s.TTL = max(ttl, l.outlastingTTL())
 		case hasFailover && l.Theirs != nil && l.given.TTL < l.Setup.DownAfter: // the user's lease is short already
 			continue
-		case hasFailover:
+		case hasFailover && l.Theirs == nil:
 			s.DownAfter = productionDownAfter
 		}
 		isNew := s != l.given && (hasFailover || ttl > l.given.TTL)

@@ -164,3 +164,13 @@ func TestEarlierPlainColumnsCanBeSpelled(t *testing.T) {
 		}
 	}
 }
+
+func TestOtherTimesKeepTheDownAfterOfAUsersRedis(t *testing.T) {
+	s := Defaults()
+	s.DownAfter, s.GivenDownAfter = 2*time.Second, 2*time.Second
+	for _, l := range planned(t, s, scenario.Simulation, "paused", "sentinel:stock").locks[0].variants {
+		if l.Setup.DownAfter != s.DownAfter {
+			t.Errorf("with a TTL of %s, the down-after is %s", l.settings.TTL, l.Setup.DownAfter)
+		}
+	}
+}
