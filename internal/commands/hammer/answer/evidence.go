@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/evidence"
+	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/results"
@@ -244,7 +245,7 @@ func (w witness) repeat(k *catalogue.Fault) []document.Block {
 	if !slices.ContainsFunc([]string{"lock", "locks", "nodes", "redis"}, func(flag string) bool { return call.Values(flag) != nil }) {
 		call = call.With("locks", w.lock.Series)
 	}
-	if k != nil && slices.Contains(w.r.Settings.Faults, k.Name) { // a fault of the holder has no year, and would refuse the flags of the year
+	if k != nil && plan.Find(k.Name) != nil && slices.Contains(w.r.Settings.Faults, k.Name) { // a fault of the holder has no year, and would refuse the flags of the year
 		call = call.Without("faults", nil).Without("assume", nil).Without("budget", nil).With("faults", k.Name)
 	}
 	return one(document.Code{Label: "repeat", Text: call.String()})

@@ -185,3 +185,10 @@ func TestFiguresHaveOnlyDigitsThatHold(t *testing.T) {
 		}
 	}
 }
+
+func TestPageRepeatsOnlyFaultsThatTheFlagTakes(t *testing.T) {
+	a := answered(t, search.Defaults(), "no-fault paused", isPaused, "single")
+	if page := written(t, a, "html"); strings.Contains(page, "--faults no-fault") || !strings.Contains(page, "--faults pause") {
+		t.Error(regexp.MustCompile(`--faults [a-z-]+`).FindAllString(page, -1))
+	}
+}
