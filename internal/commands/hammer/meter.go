@@ -32,6 +32,7 @@ type meter struct {
 	past, length time.Duration
 	waves        int
 	step         string        // after the rounds
+	counts       string        // see followSimulation
 	later        time.Duration // of the steps after that one
 	invites      bool          // see invite
 }
@@ -102,15 +103,15 @@ func (m *meter) expectControls(length time.Duration) {
 	}
 }
 
-// followSimulation shows a step of whose guessed time some is done.
-func (m *meter) followSimulation(step string, done, guessed time.Duration) {
+// followSimulation shows a step of whose guessed time some is done. counts, unless it is "", replaces the percentage.
+func (m *meter) followSimulation(step, counts string, done, guessed time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.pace != progress.Guessed {
 		m.pace = progress.Guessed
 		m.display.Begin(m.pace)
 	}
-	m.step = step
+	m.step, m.counts = step, counts
 	m.work = progress.Work{Done: done.Seconds(), Planned: guessed.Seconds(), After: m.later}
 }
 
@@ -125,7 +126,7 @@ func (m *meter) expectLater(length time.Duration) {
 func (m *meter) followWait(step string, length time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.step, m.pace, m.work = step, progress.Waiting, progress.Work{Planned: length.Seconds(), After: m.later}
+	m.step, m.counts, m.pace, m.work = step, "", progress.Waiting, progress.Work{Planned: length.Seconds(), After: m.later}
 	m.display.Begin(m.pace)
 }
 
@@ -133,7 +134,7 @@ func (m *meter) followWait(step string, length time.Duration) {
 func (m *meter) refresh() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	s := progress.Status{Work: m.work, Doing: m.step, Hint: "Ctrl-C ends the test."}
+	s := progress.Status{Work: m.work, Counts: m.counts, Doing: m.step, Hint: "Ctrl-C ends the test."}
 	runs, slowest, sum := map[int]answer.Glimpse{}, m.length, time.Duration(0)
 	for _, i := range slices.Sorted(maps.Keys(m.tails)) {
 		t := m.tails[i]

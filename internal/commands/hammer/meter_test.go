@@ -130,7 +130,7 @@ func TestTheTimeLeftIncludesTheRunsWithClientSettings(t *testing.T) {
 		c.result.Rows[0].Trials = []tally.Trials{{Trial: tally.Trial{Kind: catalogue.Demoted.Name, Outcome: trial.Stuck, Work: trial.Stuck}}}
 		m := running.meter
 		m.expectLater(running.expectedCures(plain))
-		m.followSimulation("Simulating the annual estimate of it.", time.Second, time.Second)
+		m.followSimulation("Simulating the annual estimate of it.", "", time.Second, time.Second)
 		if left := m.work.After; left < c.expectedRealYear() {
 			t.Errorf("%s are left, but the runs with client settings take %s", left, c.expectedRealYear())
 		}

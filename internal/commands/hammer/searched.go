@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"sync/atomic"
+	"sync"
 	"time"
 
 	"lockchaos/internal/commands/hammer/confirm"
@@ -192,11 +192,17 @@ func (m *searched) simulate(ctx context.Context, t *test) error {
 	if t.batch.IsSimulated() {
 		bubble = t.batch.Around
 	}
-	var done atomic.Int64
-	planned := guessOf(cells)
+	var mu sync.Mutex
+	var done []*search.Cell
+	show := func(ended ...*search.Cell) { // one search can take most of the time, so a percentage would mislead
+		mu.Lock()
+		defer mu.Unlock()
+		done = append(done, ended...)
+		t.meter.followSimulation(step, fmt.Sprintf("%d of %d searches done", len(done), len(cells)), guessOf(done), guessOf(cells))
+	}
+	show()
 	return onAllProcessors(ctx, runtime.GOMAXPROCS(0), cells, func(c *search.Cell) error {
-		t.meter.followSimulation(step, time.Duration(done.Load()), planned)
-		defer done.Add(int64(guessOf([]*search.Cell{c})))
+		defer show(c)
 		return c.Simulate(ctx, bubble)
 	})
 }
@@ -212,6 +218,9 @@ func (m *searched) playWays(ctx context.Context, t *test, batch runner.Batch) (e
 	}
 	batch.Scenarios = slices.DeleteFunc(m.ways.Scenarios(), isRefused)
 	rounds, r := confirm.New(m.ways), t.result
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
 	r.Searched, err = rounds.Run(ctx, batch, func(runs int, length time.Duration) {
 		later = max(0, later-length)
 		t.meter.expectLater(later)

@@ -58,7 +58,7 @@ func (t *test) simulateYear(ctx context.Context, lab *annual.Lab, col *annual.Co
 		left -= pass
 		var ended atomic.Int64
 		return cmp.Or(eachNumber(ctx, min(t.batch.Jobs, runtime.GOMAXPROCS(0)), n, func(i int) error {
-			t.meter.followSimulation("Simulating the annual estimate of "+col.Name+".", before+pass*time.Duration(ended.Load())/time.Duration(n), p.guessed)
+			t.meter.followSimulation("Simulating the annual estimate of "+col.Name+".", "", before+pass*time.Duration(ended.Load())/time.Duration(n), p.guessed)
 			defer ended.Add(1)
 			return do(i)
 		}), ctx.Err())
