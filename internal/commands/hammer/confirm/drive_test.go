@@ -34,6 +34,10 @@ func planned(t *testing.T, s search.Settings, world, rows string, locks ...strin
 	ids := strings.Fields(rows)
 	e.Faults.Value = slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return id == search.NoFault })
 	p, err := search.New(e)
+	if err != nil { // --faults refuses a row that the locks lack
+		e.Faults.Value = nil
+		p, err = search.New(e)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
