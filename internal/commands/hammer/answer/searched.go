@@ -161,7 +161,11 @@ func onSearch(l *tally.Lock, k *catalogue.Fault) string {
 	return joined(all...)
 }
 
-// Work returns the word for what some measured trials of a lock did to the work, such as "ok" or "down".
-func Work(l *tally.Lock, trials tally.Cell) Entry {
-	return cellOfLock(l, trials.WorstWork(), trials.WithWork(trials.WorstWork()))
+// Work returns what some trials of a lock did to the work, with its word, such as "ok" or "down". run is the folder of the
+// trial that decides their cell.
+func Work(l *tally.Lock, trials tally.Cell) (work trial.Outcome, word Entry, run string) {
+	if work = trials.Worst(); work == trial.Broke {
+		work = trials.WorstWork()
+	}
+	return work, cellOfLock(l, work, trials.WithWork(work)), decidingTry(trials).Run
 }

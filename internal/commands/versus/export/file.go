@@ -139,11 +139,10 @@ func sumOf(l *tally.Lock, trials tally.Cell) *scripted {
 	if len(trials) == 0 {
 		return nil
 	}
-	worst := trials.WithWork(trials.WorstWork())
-	sum := &scripted{Outage: worst.Longest(), Run: worst.WorstTrials().Run}
-	if trials.IsMeasured() && trials.Worst() != trial.Untested {
-		word := answer.Work(l, trials)
-		sum.Work, sum.Tone, sum.Outcome = word.Text, word.Tone, trials.WorstWork()
+	work, word, run := answer.Work(l, trials)
+	sum := &scripted{Outage: trials.WithWork(trials.WorstWork()).Longest(), Run: run}
+	if work != trial.Untested {
+		sum.Work, sum.Tone, sum.Outcome = word.Text, word.Tone, work
 	}
 	return sum
 }
