@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/prose"
 )
 
 // This file words counts that also have the trials of a search.
@@ -131,7 +132,7 @@ func remarksOn(c *tally.WorstCase) (notes []string) {
 // sentence gives a clause its capital and its full stop.
 func sentence(clause string) string {
 	if !strings.HasPrefix(clause, "chaos ") {
-		clause = capital(clause)
+		clause = prose.Capital(clause)
 	}
 	return strings.TrimSuffix(clause, ".") + "."
 }

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/prose"
 )
 
 // This file words what happened on the user's own Redis.
@@ -244,7 +245,7 @@ func (t table) overlap(row *tally.Row, x tally.Overlap) string {
 	if x.Rivals > 1 {
 		what += fmt.Sprintf(" %d times within %s", x.Rivals, duration.Seconds(x.Length))
 	}
-	return fmt.Sprintf("Overlap%s %s: %s. %s.", t.of(row.Lock), withGuard(row), what, capital(t.loss(x.Lost)))
+	return fmt.Sprintf("Overlap%s %s: %s. %s.", t.of(row.Lock), withGuard(row), what, prose.Capital(t.loss(x.Lost)))
 }
 
 // loss says what an incident has cost.

@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
+	"lockchaos/internal/text/prose"
 )
 
 // line is one line of the table. A heading has no cells.
@@ -220,7 +221,7 @@ func (t table) measures() []line {
 }
 
 func (t table) speed() line {
-	return t.guardLine(0, capital(writes(t.r))+" a second", t.guards()[0], speedCell)
+	return t.guardLine(0, prose.Capital(writes(t.r))+" a second", t.guards()[0], speedCell)
 }
 
 // outageCell includes the tries that broke, and the times between the faults.

@@ -68,8 +68,6 @@ func writes(r *tally.Result) string {
 	return "writes"
 }
 
-func capital(words string) string { return strings.ToUpper(words[:1]) + words[1:] }
-
 // locksOf returns the locks that have a row which fits.
 func locksOf(r *tally.Result, fits func(*tally.Row) bool) []string {
 	return names(r.Locks(), func(l *tally.Lock) bool { return slices.ContainsFunc(l.Rows, fits) })

@@ -3,7 +3,6 @@ package confirm
 import (
 	"path"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"lockchaos/checker"
@@ -16,6 +15,7 @@ import (
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 	"lockchaos/internal/report/page"
+	"lockchaos/internal/text/lists"
 )
 
 // run is one scenario of a cell with one guard.
@@ -57,8 +57,8 @@ func (r *run) again() bool {
 	case x.Doubt == "":
 		return x.IsClose && r.asked < maxCloseTries
 	}
-	calm := slices.DeleteFunc(slices.Clone(r.tries), func(x *tally.SearchRun) bool { return x.IsDisturbed || x.IsStalled })
-	return len(calm) < maxTries && r.asked < maxBusyTries
+	calm := lists.Count(r.tries, func(x *tally.SearchRun) bool { return !x.IsDisturbed && !x.IsStalled })
+	return calm < maxTries && r.asked < maxBusyTries
 }
 
 // takes estimates how long the run takes on real servers.
