@@ -106,7 +106,8 @@ func (f versusFlags) compare(ctx context.Context, c *versus.Comparison, out io.W
 	})
 }
 
-// runComparison is inWorld for hammer and versus. It gives the batch its folder, and records there how run has ended.
+// runComparison prepares the servers of hammer or versus, creates the folder of the result, and calls run. It then saves
+// the exit code and the reports in that folder.
 func (f runFlags) runComparison(ctx context.Context, planned *results.Result, batch runner.Batch, needed []string, notes io.Writer, run func(runner.Batch) error) error {
 	if err := missingPrograms(f.locks); err != nil {
 		return err

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Up to 0.11.0, only the name of a stop showed the crossed order.
+// Results up to 0.11.0 lack the field crossed. Only the text in at says that both copies of the application were stopped.
 func TestSavedComparisonKeepsItsCrossedStops(t *testing.T) {
 	var c Comparison
 	if err := json.Unmarshal([]byte(`{"stops": [{"at": "with both copies before UPDATE a"}, {"at": "before UPDATE a"}]}`), &c); err != nil {

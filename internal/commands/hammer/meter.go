@@ -103,7 +103,8 @@ func (m *meter) expectControls(length time.Duration) {
 	}
 }
 
-// followSimulation shows a step of whose guessed time some is done. counts, unless it is "", replaces the percentage.
+// followSimulation shows a step in the simulation. guessed is the expected time of all its work, and done the part of
+// that time which is finished. If counts is not "", the display shows it instead of a percentage.
 func (m *meter) followSimulation(step, counts string, done, guessed time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -126,7 +127,9 @@ func (m *meter) expectLater(length time.Duration) {
 func (m *meter) followWait(step string, length time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.step, m.counts, m.pace, m.work = step, "", progress.Waiting, progress.Work{Planned: length.Seconds(), After: m.later}
+	m.step, m.counts = step, ""
+	m.pace = progress.Waiting
+	m.work = progress.Work{Planned: length.Seconds(), After: m.later}
 	m.display.Begin(m.pace)
 }
 

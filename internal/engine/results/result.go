@@ -85,7 +85,7 @@ type Result struct {
 	RunDirs []string `json:"-"`
 }
 
-// Details are read from the file of a kind, and are never saved in ResultFile.
+// Details come from a command's own file, such as hammer.json. ResultFile does not have them.
 type Details struct {
 	// Method is higher in a release that tests more widely. Libraries has the versions that a hammer has tested. Together
 	// they tell a failure that only a newer release reveals from a new one.

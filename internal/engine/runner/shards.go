@@ -21,7 +21,7 @@ func (b Batch) ownRuns(whole []plannedRun) []plannedRun {
 	return results.ItemsOf(*b.Shard, whole, func(p plannedRun) bool { return p.canary })
 }
 
-// savePlan saves the plan of the whole batch, if the batch is a shard.
+// savePlan saves the list of the runs of all shards. It does nothing without --shard.
 func (b Batch) savePlan(whole []plannedRun) error {
 	if b.Shard == nil {
 		return nil

@@ -105,7 +105,8 @@ func (c *command) removes() bool { return c.Kind == effect.Removed }
 // until returns the end of the lease that a command has set, or 0 if it has none.
 func (c *command) until() time.Duration { return c.Change.Change.Until }
 
-// endsCall reports whether an event returns to the host of a command, and is not only the end of one try.
+// endsCall reports whether an event is the return of a call by the worker that sent c. A failed attempt, after which the
+// call keeps waiting, does not count.
 func (c *command) endsCall(e *history.Event) bool {
 	return e.Kind == history.Return && e.Host == c.Host && !e.Waits
 }

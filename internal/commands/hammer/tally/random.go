@@ -184,7 +184,7 @@ func (l *Lock) Evidence(kind string) *Evidence {
 	return cmp.Or(lists.Find(l.Rows[0].Evidence, func(e *Evidence) bool { return e.Kind == kind }), new(Evidence))
 }
 
-// Files returns the failure file of each cause and of each bug that has one.
+// Files returns the names of the failure files that were saved for a lock.
 func (l *Lock) Files() []string {
 	return lists.NonZero(lists.Map(l.Rows[0].Evidence, func(e *Evidence) string { return e.File })...)
 }
