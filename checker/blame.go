@@ -80,6 +80,8 @@ var blames = map[string]map[circumstance]string{
 	StaleHolder:     {plain: BlameHolder, leaseCut: BlameLibrary, removedUnasked: BlameClient, entriesLost: BlameService, leaseReused: BlameService, rolledBack: BlameService},
 	StaleWrite:      {plain: BlameResource, unrecorded: BlameUnknown, counterLost: BlameService, tokenApart: BlameLibrary},
 	LostUpdate:      {plain: BlameResource, unrecorded: BlameUnknown, guarded: BlameGuard, unledgered: BlameResource},
+	RepeatedJob:     {plain: BlameHolder, guarded: BlameGuard},
+	LostJob:         {plain: BlameResource},
 	SharedOwner:     {plain: BlameLibrary, ownerElsewhere: BlameUnknown},
 	LongLease:       {plain: BlameLibrary, leaseElsewhere: BlameUnknown},
 	EarlyLoss:       {plain: BlameService, clientCommand: BlameLibrary, noServerFault: BlameLibrary, rolledBack: BlameService},
@@ -153,7 +155,7 @@ func misleads(all []Finding, lie, stale *Finding) bool {
 
 // family returns LostUpdate for the findings that workloads declare, and id for all others.
 func family(id string) string {
-	if Damage(id) || Cost(id) {
+	if Damage(id) && !OfJob(id) || Cost(id) {
 		return LostUpdate
 	}
 	return id

@@ -12,7 +12,7 @@ import (
 func IDs() []string {
 	return slices.Concat([]string{
 		NoGrant, FalseLease, ForeignRelease, ForeignExtend, DoubleGrant, TokenRegression, SilentReacquire,
-		EndlessOverlap, StoppedLeader, StaleHolder, StaleWrite, LostUpdate,
+		EndlessOverlap, StoppedLeader, StaleHolder, StaleWrite, LostUpdate, RepeatedJob, LostJob,
 	}, damages, costs, []string{SharedOwner, LongLease, EarlyLoss, RefusedHolder, Orphan, Wedge, NoLeader, Lockout, SleepingWaiter, Crash, FalseLoss, HiddenLoss, Overstay, NeedlessError, Unavailable, NoConclusion})
 }
 
@@ -33,7 +33,10 @@ func invariants(cost bool) []string {
 var damages, costs = invariants(false), invariants(true)
 
 // Damage reports whether a finding means that the data of the resource is wrong.
-func Damage(id string) bool { return id == LostUpdate || slices.Contains(damages, id) }
+func Damage(id string) bool { return id == LostUpdate || OfJob(id) || slices.Contains(damages, id) }
+
+// OfJob reports whether a finding is damage that a fault of the database can do even under a perfect lock.
+func OfJob(id string) bool { return id == RepeatedJob || id == LostJob }
 
 // Cost reports whether a finding is only a cost: extra or missing work, but no damage.
 func Cost(id string) bool { return slices.Contains(costs, id) }

@@ -77,7 +77,7 @@ func (d *detector) doubtEvidence() {
 		}
 		if x.Final == nil {
 			d.doubt(onlyDoubt, nil, "the history has no final value of the resource")
-		} else if len(d.r.Ledger) > 0 && x.Final.Value > x.Expected {
+		} else if len(d.r.Ledger) > 0 && x.Final.Value > x.Expected && !d.r.WasResourceReplaced() {
 			d.doubt(uncertain, x.Final, "the resource ended at %d, but its writes add up to %d", x.Rules.Shown(x.Final.Value), x.Rules.Shown(x.Expected))
 		}
 	}

@@ -226,6 +226,9 @@ func (q *inquiry) addWrongWrites() {
 			continue
 		}
 		writer := q.parts[e.Grant]
+		if writer == nil && q.r.WasResourceReplaced() { // its read may have come from the old database
+			continue
+		}
 		if writer == nil {
 			hold, alone := q.holds[e.Grant.Index], pair{first: e.Grant}
 			why := reason{cause: q.lateByItself(e.Grant, hold.EndT), holder: e.Grant}

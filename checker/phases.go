@@ -44,7 +44,7 @@ func aroundFaults(r *facts.Run) []FaultOps {
 			continue
 		}
 		from, to := f.InForce(r)
-		f := FaultOps{ID: f.ID, Name: f.Name, Lasts: f.Heal != nil}
+		f := FaultOps{ID: f.ID, Name: f.Name, Lasts: f.Heal != nil && !f.HitsDatabase()}
 		f.Before = history.Ops{Attempts: upTo(answers, from), Grants: upTo(grants, from)}
 		f.During = history.Ops{Attempts: upTo(calls, to) - f.Before.Attempts, Grants: upTo(grants, to) - f.Before.Grants}
 		f.After = history.Ops{Attempts: len(answers) - upTo(answers, to), Grants: len(grants) - upTo(grants, to)}

@@ -20,6 +20,8 @@ var rules = []rule{
 	{"stale holders", (*detector).staleHolders},
 	{"stale writes", ofData((*detector).staleWrites)},
 	{"lost updates", ofData((*detector).lostUpdates)},
+	{"repeated jobs", ofData((*detector).repeatedJobs)},
+	{"lost jobs", ofData((*detector).lostJobs)},
 	{"invariants", ofData((*detector).invariants)},
 	{"slots", ofData((*detector).excessHolders)},
 	{"shared owners", (*detector).sharedOwners},

@@ -26,6 +26,8 @@ const (
 	StaleHolder     = "stale-holder"
 	StaleWrite      = "stale-write"
 	LostUpdate      = "lost-update"
+	RepeatedJob     = "repeated-job"
+	LostJob         = "lost-job"
 	TokenRegression = "token-regression"
 	ForeignRelease  = "foreign-release"
 	ForeignExtend   = "foreign-extend"
@@ -214,7 +216,7 @@ type Counts struct {
 
 // mainOrder lists the findings that can be the main one, by priority: damage first, then its causes.
 var mainOrder = []string{
-	LostUpdate, StaleWrite, DoubleGrant, TokenRegression, NoGrant, FalseLease, ForeignRelease,
+	LostUpdate, RepeatedJob, LostJob, StaleWrite, DoubleGrant, TokenRegression, NoGrant, FalseLease, ForeignRelease,
 	ForeignExtend, SilentReacquire, EndlessOverlap, StoppedLeader, StaleHolder,
 }
 

@@ -64,6 +64,8 @@ type Spec struct {
 	// Makes the fault [drop packets](faults.md#silence), so that clients time out instead of getting an error at once.
 	// For crash-node, restart-node, power-loss, partition, and a failover with `how: kill` or `isolate`.
 	Silent bool `yaml:"silent,omitempty"`
+	// With db-failover: the database acknowledges a commit only when its replica has it.
+	Synchronous bool `yaml:"synchronous,omitempty"`
 	// With the fault toxic: latency, bandwidth, slicer, slow_close, timeout, limit_data or reset_peer.
 	Type string `yaml:"type,omitempty"`
 	// With the fault toxic: upstream for requests, or downstream for replies (the default).
@@ -192,6 +194,7 @@ type Kind struct {
 	UndoneBySentinels bool
 	// Failovers means that the fault needs replicas that can become the master.
 	Failovers bool
+	Database  bool // hits a write to the resource, and ends by itself
 	Sharded   bool // needs a Redis Cluster
 	Real      bool // the simulation does not have the fault
 	// Changes names the part of a server that the fault changes, for example its "process". Such a
@@ -276,6 +279,7 @@ func Kinds() []Kind {
 		powerLoss, evict, flush, flushScripts, readOnly, slow,
 		failover, cutReplication, moveSlot,
 		toxicKind,
+		dbLostReply, dbRestart, dbFailover,
 	}
 }
 

@@ -38,6 +38,8 @@ type Schedule struct {
 	orders []Order
 	// atPoints has the faults that begin or end at a step of a host. Random faults are many, and have only times.
 	atPoints []*scheduledFault
+	// ofDatabase has the faults that hit a write.
+	ofDatabase []*scheduledFault
 
 	controls  Controls
 	lockKey   string
@@ -135,6 +137,9 @@ func NewSchedule(log Log, c Controls, specs []Spec, orders []Order) (*Schedule, 
 		if isPoint(&spec.From) || isPoint(&spec.Until) || spec.AwaitWrite > 0 || spec.Work > 0 {
 			s.atPoints = append(s.atPoints, s.faults[i])
 		}
+		if kind.Database {
+			s.ofDatabase = append(s.ofDatabase, s.faults[i])
+		}
 		if !spec.isAimed() { // otherwise aim creates the fault when it starts
 			s.faults[i].fault = kind.make(c, spec, id)
 		}
@@ -189,6 +194,10 @@ func (s *Schedule) runTimers(f *scheduledFault) {
 	case <-f.ended:
 		return
 	case <-s.ctx.Done():
+		return
+	}
+	if f.kind.Database {
+		s.awaitHeldReply(f)
 		return
 	}
 	limit, missed := f.spec.Most.D(), true
@@ -273,10 +282,13 @@ func (s *Schedule) Reach(ctx context.Context, host string, do history.Do, before
 		s.mu.Unlock()
 		return nil
 	}
-	if do != history.Read && do != history.Write {
-		return nil
+	if do == history.Read || do == history.Write {
+		if err := s.awaitResume(ctx, host); err != nil {
+			return err
+		}
 	}
-	return s.awaitResume(ctx, host)
+	s.aimAtWrite(ctx, p)
+	return nil
 }
 
 // awaitResume waits while a fault stops the host. It is needed for reads and writes, because the

@@ -128,7 +128,9 @@ func (f *Fault) MovesAddress() bool {
 }
 
 // NeedsRepair reports whether the fault lasted until chaos ended it.
-func (f *Fault) NeedsRepair() bool { return f.Heal != nil && !f.Does(history.RestartsNode) }
+func (f *Fault) NeedsRepair() bool {
+	return f.Heal != nil && !f.Does(history.RestartsNode, history.LosesReply)
+}
 
 // ByNumber orders names such as w2 and w10, or the IDs of faults.
 func ByNumber(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }

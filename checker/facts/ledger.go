@@ -19,7 +19,8 @@ type Resource struct {
 	Accepted   []*Entry // writes, in order of effect
 	Expected   int64    // the value after these writes if none is lost
 	Acked      int      // writes that were acknowledged to their host
-	Unledgered []*Op    // acknowledged writes that never reached the resource
+	Unledgered []*Op    // acknowledged writes that never reached the resource, unless they have a Job
+	Jobs       []*Job   // empty unless the workers repeat jobs, and the ledger is complete
 	ByOp       map[*Op]*Entry
 	Slots      Holders // empty unless the workload sets Invariant.Holders
 }
@@ -90,6 +91,9 @@ func (x *Resource) resolve(completeLedger bool) {
 			x.Expected = x.Next(x.Expected, e)
 		}
 	}
+	if completeLedger {
+		x.collectJobs()
+	}
 	if x.Expires {
 		x.Expected = x.Found()
 	}
@@ -98,7 +102,7 @@ func (x *Resource) resolve(completeLedger bool) {
 			continue
 		}
 		x.Acked++
-		if e := x.ByOp[w]; completeLedger && (e == nil || !e.accepted()) {
+		if e := x.ByOp[w]; completeLedger && w.Call.Job == 0 && (e == nil || !e.accepted()) {
 			x.Unledgered = append(x.Unledgered, w)
 		}
 	}

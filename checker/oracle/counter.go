@@ -4,6 +4,8 @@ import (
 	"io"
 	"iter"
 
+	"github.com/anishathalye/porcupine"
+
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle/internal/counter"
 )
@@ -28,6 +30,14 @@ func (c *consultation) counterChunks(l *facts.Lock) iter.Seq[chunk] {
 				return
 			}
 		}
+		if len(l.Resource.Jobs) == 0 {
+			return
+		}
+		for _, job := range counter.Jobs(c.r.History) {
+			if !yield(chunk{model: counter.JobModel, ops: job}) {
+				return
+			}
+		}
 	}
 }
 
@@ -38,6 +48,11 @@ func chunkOf(part counter.Chunk) chunk {
 
 // drawCounter is Visualise for the counter.
 func (c *consultation) drawCounter(w io.Writer) (bool, error) {
+	for _, job := range counter.Jobs(c.r.History) {
+		if answer, info := porcupine.CheckOperationsVerbose(counter.JobModel, job, c.o.PorcupineLimit); answer == porcupine.Illegal {
+			return true, frame{Heading: "Porcupine: this job did not take effect exactly once", Rows: job.Rows()}.Write(w, counter.JobModel, info)
+		}
+	}
 	for _, l := range c.r.Locks {
 		for part := range c.counter(l).Chunks(c.o.ChunkOps) {
 			if c.check(chunkOf(part)) == AnswerIllegal {

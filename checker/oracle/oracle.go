@@ -147,7 +147,7 @@ func (c *consultation) sweep(property string, l *facts.Lock) bool {
 	case PropertyTokens:
 		return ordered(tokens(l))
 	case PropertyResource:
-		return l.Resource.Legal() && l.Resource.Slots.Legal()
+		return l.Resource.Legal() && l.Resource.Slots.Legal() && l.Resource.KeepsJobs()
 	}
 	return true
 }

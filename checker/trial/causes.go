@@ -27,7 +27,7 @@ func (j *Judge) diagnose(p *Progress, trials []Trial) {
 	for i, f := range j.faults {
 		t := &trials[i]
 		switch {
-		case j.isRandom() || !t.TookEffect || f.start() == nil:
+		case j.isRandom() || !t.TookEffect || f.start() == nil || f.hitsOnlyDatabase():
 		case t.Scripted != nil && (t.StuckFence || t.Work != Down && t.Work != Stuck):
 		case f.movesAddress():
 			if j.hasStrandedWorker() {

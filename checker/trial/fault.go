@@ -16,6 +16,7 @@ import (
 type fault struct {
 	number     int
 	parts      []*facts.Fault
+	database   []*facts.Fault // the parts that hit the database; parts has them only if there are no others
 	violations []Violation
 	// last is the last position at which it may have acted.
 	last int64
@@ -36,6 +37,9 @@ func faultsOf(r *facts.Run) (all []*fault) {
 			f.last = max(f.last, p.Until(r))
 		}
 	}
+	for _, f := range all {
+		f.setDatabaseAside()
+	}
 	return all
 }
 
@@ -50,7 +54,7 @@ func (j *Judge) numbered(number int) *fault {
 // fault of the servers explains two masters only if it can start a failover.
 func (j *Judge) Explains(id string, hasTwoMasters bool) int {
 	for _, f := range j.faults {
-		if !slices.ContainsFunc(f.parts, func(p *facts.Fault) bool { return p.ID == id }) {
+		if f.hitsOnlyDatabase() || !slices.ContainsFunc(f.parts, func(p *facts.Fault) bool { return p.ID == id }) {
 			continue
 		}
 		if hasTwoMasters && j.isScripted() && !f.hitsHolder() && !slices.ContainsFunc(f.strikes(), mayStartFailover) {
@@ -107,7 +111,9 @@ func (f *fault) strike() *facts.Fault {
 func (f *fault) struck() *history.Event { return cmp.Or(f.strike().Struck, f.strike().Start) }
 
 // leadingParts returns the parts that must take effect.
-func (f *fault) leadingParts() []*facts.Fault { return slices.Concat(f.preludes(), f.strikes()) }
+func (f *fault) leadingParts() []*facts.Fault {
+	return slices.Concat(f.preludes(), f.strikes(), f.database)
+}
 
 // hitsHolder reports whether the fault keeps one worker from finishing its work. The other faults hit servers or their links.
 func (f *fault) hitsHolder() bool { return slices.ContainsFunc(f.strikes(), hitsHolder) }
@@ -267,7 +273,7 @@ func (f *fault) broke() bool { return len(f.violations) > 0 && f.tookEffect() }
 
 // failedEnd returns the step that shows that a fault did not end, or nil.
 func (f *fault) failedEnd() *history.Event {
-	for _, p := range f.parts {
+	for _, p := range slices.Concat(f.parts, f.database) {
 		if i := slices.IndexFunc(p.Bad, func(e *history.Event) bool { return isAtEnd(p, e) }); i >= 0 {
 			return p.Bad[i]
 		}

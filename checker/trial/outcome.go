@@ -16,9 +16,12 @@ import (
 func (j *Judge) trials() (all []Trial) {
 	for _, f := range j.faults {
 		t := Trial{Number: f.number, Label: f.step().Row, Strike: f.strike().ID, TookEffect: f.tookEffect(), Violations: len(f.violations)}
-		for _, p := range f.parts {
-			t.Faults = append(t.Faults, p.ID)
+		for _, p := range slices.Concat(f.parts, f.database) {
+			if !slices.Contains(t.Faults, p.ID) {
+				t.Faults = append(t.Faults, p.ID)
+			}
 		}
+		t.Jobs = j.jobsOf(f)
 		if e := f.flaw(); e != nil {
 			t.Flaw = e.Fault.Proof
 		}
@@ -31,7 +34,7 @@ func (j *Judge) trials() (all []Trial) {
 			t.Resumed = t.TookEffect && !j.isDown(f, o) && j.hasWorked(window.From, window.To)
 			j.addHolder(&t, f)
 		}
-		if j.isScripted() && f.wasTried() {
+		if j.isScripted() && f.wasTried() && !f.hitsOnlyDatabase() {
 			t.Scripted = j.outcomeOf(f, o, window.To)
 		}
 		all = append(all, t)

@@ -35,7 +35,9 @@ type Trial struct {
 	Resumed bool `json:"resumed_before_repair"`
 	// Causes says why the work was down at the repair, or stuck after it.
 	Causes []diagnosis.Diagnosis `json:"causes,omitempty"`
-	// Scripted is nil unless the fault was aimed at a holder, and had the run to itself.
+	// Jobs is nil unless a part of it hit the database.
+	Jobs *Jobs `json:"jobs,omitempty"`
+	// Scripted is nil unless the fault was aimed at a holder or its lock, and had the run to itself.
 	*Scripted
 }
 

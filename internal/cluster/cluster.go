@@ -128,7 +128,15 @@ type NodeSpec struct {
 	OneAddress bool `json:",omitempty"`
 	// NoWait takes the command WAIT away.
 	NoWait bool `json:",omitempty"`
+	// Standby gives the PostgreSQL of the resource a replica: Asynchronous, Synchronous, or "" for none.
+	Standby string `json:",omitempty"`
 }
+
+// The values of NodeSpec.Standby.
+const (
+	Asynchronous = "asynchronous"
+	Synchronous  = "synchronous"
+)
 
 // DefaultDownAfter is the default of NodeSpec.DownAfter, and its lowest value.
 const DefaultDownAfter = time.Second
@@ -233,6 +241,14 @@ type NodeControl interface {
 	CrashNode(ctx context.Context, name string) (proof string, err error)
 	// StartNode starts a crashed node again and waits until it answers.
 	StartNode(ctx context.Context, name string) (proof string, err error)
+}
+
+// StandbyControl fails over a node with NodeSpec.Standby.
+type StandbyControl interface {
+	// CutStandby stops the replication, once the replica has all earlier commits.
+	CutStandby(ctx context.Context, node string) (proof string, err error)
+	// PromoteStandby gives the address of a crashed node to its replica, and waits until that accepts writes.
+	PromoteStandby(ctx context.Context, node string) (proof string, err error)
 }
 
 // ClockControl sets the clocks of nodes with NodeSpec.Clock. A node keeps its clock when it is
@@ -352,6 +368,7 @@ type Knocker interface {
 type Counts struct {
 	RequestBytes, ReplyBytes int64 // delivered bytes
 	HeldBytes, DroppedBytes  int64 // bytes that were ever held or dropped
+	HeldReplyBytes           int64 // the part of HeldBytes that the node has sent
 	HeldCommands             int64 // requests that a rule matched and held, without logins
 	Connections              int64 // opened connections
 }

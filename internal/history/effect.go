@@ -22,3 +22,10 @@ const (
 	IsolatesMaster     = "isolates-master"     // the old master still grants locks after a new one was chosen
 	StrandsConnections = "strands-connections" // old connections stay with the old master until the end of the run
 )
+
+// Effects of faults of the database that stores the resource. They leave the lock alone.
+const (
+	LosesReply       = "loses-reply" // a write takes effect, and its worker gets an error
+	EndsResource     = "ends-resource"
+	ReplacesResource = "replaces-resource" // a replica takes over, and may lack acknowledged writes
+)

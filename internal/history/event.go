@@ -75,6 +75,9 @@ type Event struct {
 	Op int64 `json:"op,omitempty"`
 	// Grant is the grant that this event belongs to: the Op of its acquire.
 	Grant int64 `json:"grant,omitempty"`
+	// Job is the id of the job that a write belongs to: the Op of its first write. It is set only in a run whose
+	// workers repeat a job after an error.
+	Job int64 `json:"job,omitempty"`
 
 	// Mode, Wait and TTL are the settings of an acquire, if its host has announced them. Mode is ModeRead
 	// for a reader. Wait limits the wait for the lock. TTL replaces the lease of the header with a shorter one.
@@ -167,6 +170,10 @@ const CodeUnsupported = "unsupported"
 
 // CodeTooLate is the Code of an acquire that was granted, but whose lease was already over.
 const CodeTooLate = "too-late"
+
+// CodeDuplicate is the Code of a write that was refused because the resource has stored its job already. The worker
+// takes that as a success.
+const CodeDuplicate = "duplicate"
 
 // CodeNoAnswer is the Code of an operation that the host never answered.
 const CodeNoAnswer = "no-answer"

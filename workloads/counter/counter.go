@@ -16,7 +16,7 @@ func Workload() workload.Workload {
 		Host:     func() workload.Section { return section },
 		Next:     func(value, _ int64) int64 { return value + 1 },
 		Redis:    workload.Store{Value: `redis.call("GET", KEYS[1]) or "0"`},
-		Postgres: workload.Store{Setup: `CREATE TABLE counter AS SELECT 0::bigint AS value`, Value: `(SELECT value FROM counter)`},
+		Postgres: workload.Store{Setup: `CREATE TABLE counter AS SELECT 0::bigint AS value; CREATE TABLE jobs (id bigint PRIMARY KEY)`, Value: `(SELECT value FROM counter)`},
 		Forms:    forms(),
 	}
 }

@@ -20,15 +20,24 @@ func forms() []workload.Form {
 	for i := range all {
 		all[i].Redis, all[i].Postgres = set, update
 	}
-	return append(all,
-		workload.Form{Name: "version", About: "compare-and-set: a write succeeds only if the data still has the version that the worker read. It needs no token",
-			Noun: "compare-and-set on a version column", ShortNoun: "compare-and-set",
-			Relies:   workload.Itself,
-			Redis:    workload.Step{Allow: `action == "read" or seen == version`, Write: set.Write},
-			Postgres: workload.Step{Allow: `action = 'read' OR seen = version`, Write: update.Write}},
+	version := workload.Form{Name: "version", About: "compare-and-set: a write succeeds only if the data still has the version that the worker read. It needs no token",
+		Noun: "compare-and-set on a version column", ShortNoun: "compare-and-set",
+		Relies:   workload.Itself,
+		Redis:    workload.Step{Allow: `action == "read" or seen == version`, Write: set.Write},
+		Postgres: workload.Step{Allow: `action = 'read' OR seen = version`, Write: update.Write}}
+	return append(all, version,
 		workload.Form{Name: "atomic", About: "the resource increments the counter atomically, so the count is right without a lock",
 			Relies:   workload.Itself,
 			Redis:    workload.Step{Write: `redis.call("INCR", KEYS[1])`},
 			Postgres: workload.Step{Write: `UPDATE counter SET value = value + 1`}},
+		workload.Form{Name: workload.IdempotencyKey, About: "compare-and-set that stores the id of the job in the same transaction, so a repeated job takes effect once",
+			Noun: "compare-and-set and an idempotency key", ShortNoun: "an idempotency key",
+			Relies: workload.Itself, Idempotent: true,
+			Redis: workload.Step{
+				Repeated: `redis.call("HEXISTS", KEYS[2], job) == 1`, Allow: version.Redis.Allow,
+				Write: set.Write + ` redis.call("HSET", KEYS[2], job, op)`},
+			Postgres: workload.Step{
+				Repeated: `EXISTS (SELECT FROM jobs WHERE id = job)`, Allow: version.Postgres.Allow,
+				Write: update.Write + `; INSERT INTO jobs VALUES (job)`}},
 	)
 }

@@ -9,14 +9,19 @@ import (
 
 // RedisStep returns the script for one operation of a workload in one form. The script checks the
 // operation, executes it, and adds it to the ledger. KEYS are the value, the fence, the version and
-// the ledger. The script returns three numbers: 1 if the operation passed (otherwise 0), the new
-// value, and the new version.
+// the ledger. The script returns three numbers: the status (see Answer), the new value, and
+// the new version.
 func RedisStep(w workload.Workload, f workload.Form) string {
 	allow := cmp.Or(f.Redis.Allow, "true")
 	if f.Relies == workload.Tokens {
 		allow = fmt.Sprintf(`(%s) and fence(%q, %t)`, allow, f.Fence.Equal, f.Fence.Reads)
 	}
-	return fmt.Sprintf(redisSource, w.Redis.Value, f.Redis.First, allow, f.Redis.Write)
+	first, status := f.Redis.First, "ok and 1 or 0"
+	if f.Idempotent {
+		first += fmt.Sprintf(`local job = ARGV[10] local repeated = action == "write" and %s`, f.Redis.Repeated)
+		allow, status = fmt.Sprintf("not repeated and (%s)", allow), "repeated and 2 or "+status
+	}
+	return fmt.Sprintf(redisSource, w.Redis.Value, first, allow, f.Redis.Write, status)
 }
 
 // An attempt passes the fence if its token is greater than the highest one so far. With the rule
@@ -56,4 +61,4 @@ local after = value()
 redis.call("RPUSH", KEYS[4],
   '{"op":' .. op .. ',"do":"' .. action .. '","host":' .. cjson.encode(host) .. ',"grant":' .. grant ..
   ',"token":' .. token .. ',"ok":' .. tostring(ok) .. ',"before":' .. before .. ',"value":' .. after .. '}')
-return {ok and 1 or 0, tonumber(after), tonumber(version)}`
+return {%s, tonumber(after), tonumber(version)}`

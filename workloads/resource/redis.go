@@ -16,7 +16,7 @@ import (
 
 // Redis is a resource on a Redis node of its own.
 type Redis struct {
-	form        string
+	form        workload.Form
 	step, final *redis.Script
 	keys        []string // the keys of the script, see RedisStep
 	link        func(host string) *redis.Client
@@ -39,7 +39,7 @@ func NewRedis(ctx context.Context, w workload.Workload, form, prefix string, lin
 	}
 	key := prefix + w.Name
 	r := &Redis{
-		form: form, link: link, direct: direct,
+		form: f, link: link, direct: direct,
 		step: redis.NewScript(RedisStep(w, f)), final: redis.NewScript("return tonumber(" + w.Redis.Value + ")"),
 		keys: []string{key, key + ":fence", key + ":version", key + ":ledger"},
 	}
@@ -60,14 +60,18 @@ func (r *Redis) Write(ctx context.Context, a Attempt) workload.Answer {
 }
 
 func (r *Redis) do(ctx context.Context, do history.Do, a Attempt) workload.Answer {
-	n, err := r.step.Run(ctx, r.link(a.Host), r.keys, string(do), a.Op, a.Host, a.Grant, cmp.Or(a.Owner, a.Host), a.Token, a.Asked, a.Seen, a.TTL.Milliseconds()).Int64Slice()
+	args := []any{string(do), a.Op, a.Host, a.Grant, cmp.Or(a.Owner, a.Host), a.Token, a.Asked, a.Seen, a.TTL.Milliseconds()}
+	if r.form.Idempotent {
+		args = append(args, cmp.Or(a.Job, a.Op))
+	}
+	n, err := r.step.Run(ctx, r.link(a.Host), r.keys, args...).Int64Slice()
 	if err != nil {
 		return errorAnswer(err)
 	}
 	if len(n) != 3 {
 		return workload.Answer{Result: history.Unknown, Text: fmt.Sprintf("the resource answered %v", n)}
 	}
-	return Answer(r.form, n[0] == 1, n[1], n[2])
+	return Answer(r.form.Name, n[0], n[1], n[2])
 }
 
 // errorAnswer returns the answer for an operation that ended with an error. If no connection was

@@ -15,6 +15,7 @@ import (
 // Attempt is one operation of a host on the resource.
 type Attempt struct {
 	Op    int64 // unique in the run, and rising
+	Job   int64 // the id of the job of a write; 0 means Op
 	Host  string
 	Grant int64
 	Owner string // if the host tells none, a fence takes Host
@@ -46,12 +47,16 @@ type Resource interface {
 	Final(ctx context.Context) (int64, error)
 }
 
-// Answer returns the result of an operation that the server has answered.
-func Answer(form string, passed bool, value, version int64) workload.Answer {
-	if !passed {
-		return workload.Answer{Result: history.Refused, Value: value, Text: "refused by the guard " + form}
+// Answer returns the result of an operation that the server has answered. status is 1 if the operation passed, 2 if
+// its job is stored already, and otherwise 0.
+func Answer(form string, status, value, version int64) workload.Answer {
+	switch status {
+	case 1:
+		return workload.Answer{Result: history.OK, Value: value, Version: version}
+	case 2:
+		return workload.Answer{Result: history.Refused, Duplicate: true, Value: value, Text: "the job is stored already"}
 	}
-	return workload.Answer{Result: history.OK, Value: value, Version: version}
+	return workload.Answer{Result: history.Refused, Value: value, Text: "refused by the guard " + form}
 }
 
 // Find returns a form of a workload, or an error if the workload does not run on this server.

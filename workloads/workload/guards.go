@@ -8,6 +8,9 @@ const (
 	Unfenced = "unfenced"
 )
 
+// IdempotencyKey is the name of the counter's Idempotent form.
+const IdempotencyKey = "idempotency-key"
+
 // BestGuard returns the fence that also checks reads, or else a guard that needs no token.
 func (w Workload) BestGuard(hasTokens bool) string {
 	i := slices.IndexFunc(w.Forms, func(f Form) bool { return f.Fence == Fence{Equal: EqualOwn, Reads: true} })

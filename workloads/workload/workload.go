@@ -87,6 +87,8 @@ type Form struct {
 	// Expires means that data expires by itself, so the value may fall without a write. Lost writes
 	// can then not be detected, and only the invariants count.
 	Expires bool
+	// Idempotent means that the resource stores the id of each job with its write, and executes no job twice.
+	Idempotent bool
 	// Redis is the code of the operation in Lua, Postgres in SQL.
 	Redis, Postgres Step
 }
@@ -98,6 +100,7 @@ type Form struct {
 //   - value() in Lua, before in SQL: the value before the step
 //   - action: "read" or "write"
 //   - op: the number of the operation
+//   - job: the id of the job, which stays the same when a worker repeats it
 //   - host: the name of the host
 //   - asked: the argument of the write
 //   - seen: the version that the host has read
@@ -105,8 +108,10 @@ type Form struct {
 //   - ttl: the TTL of the lock in milliseconds
 type Step struct {
 	First string // statements before everything else, even before a read
-	Allow string // an expression: if it is false, the operation is refused. "" means true
-	Write string // statements that do the write
+	// Repeated is an expression for an Idempotent form: if it is true, the job of a write is stored already.
+	Repeated string
+	Allow    string // an expression: if it is false, the operation is refused. "" means true
+	Write    string // statements that do the write
 }
 
 // None is the form of each workload that relies on the lock alone.
@@ -227,6 +232,7 @@ type Answer struct {
 	Result history.Result
 	// Value is the value of the resource. Version is the number of its writes.
 	Value, Version int64
+	Duplicate      bool   // the write was refused, because its job had taken effect before
 	Text           string // the reason, if the result is not OK
 	Err            error  // the error, if there was no answer
 }

@@ -40,6 +40,16 @@ func (c *Cluster) Postgres(ctx context.Context, w workload.Workload, form string
 	return r, r.Close, nil
 }
 
+// CutStandby implements cluster.StandbyControl.
+func (c *Cluster) CutStandby(ctx context.Context, node string) (string, error) {
+	return control(c, node, func(s *postgres.Replicated) (string, error) { return s.Cut(ctx) })
+}
+
+// PromoteStandby implements cluster.StandbyControl.
+func (c *Cluster) PromoteStandby(ctx context.Context, node string) (string, error) {
+	return control(c, node, func(s *postgres.Replicated) (string, error) { return s.Promote(ctx) })
+}
+
 func (c *Cluster) Password() string { return string(c.login) }
 
 // LinkAddr returns the address at which a host reaches a node.

@@ -127,6 +127,9 @@ func (l *link) enter(m *message, way cluster.Direction) bool {
 	case hold:
 		l.held = append(l.held, &waiting{m, way})
 		l.counts.HeldBytes += size
+		if way == cluster.Replies {
+			l.counts.HeldReplyBytes += size
+		}
 		if way == cluster.Requests && !m.probe && !m.is("HELLO") {
 			l.counts.HeldCommands++
 		}

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"lockchaos/faults"
 	"lockchaos/internal/client/host"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/cluster"
@@ -47,6 +48,9 @@ func (l *activeRun) startHosts(ctx context.Context) error {
 			watchdogs: map[int64]context.CancelFunc{}, pace: func(int64) {}, progress: func(bool) {},
 		}
 		s.traffic = l.trafficOf(name, wasSeen)
+		if slices.ContainsFunc(l.Scenario.Faults, faults.Spec.HitsDatabase) {
+			s.jobs = new(redelivery)
+		}
 		if p, ok := l.cluster.(cluster.Pacer); ok {
 			s.pace = func(grant int64) { p.Pace(name, grant) }
 		}

@@ -18,7 +18,7 @@ import (
 // resourceNode is the node of the resource that the lock protects. It must not lose data.
 func (r Run) resourceNode() cluster.NodeSpec {
 	if r.Scenario.Resource == scenario.ResourcePostgres {
-		return cluster.NodeSpec{Name: cluster.Resource, Kind: cluster.KindPostgres}
+		return cluster.NodeSpec{Name: cluster.Resource, Kind: cluster.KindPostgres, Standby: r.Scenario.Standby()}
 	}
 	isHit := slices.ContainsFunc(r.Scenario.Faults, func(f faults.Spec) bool {
 		kind, _ := faults.Of(f)

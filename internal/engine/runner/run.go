@@ -365,7 +365,7 @@ func (l *activeRun) work(ctx context.Context) error {
 				if l.Pilot != nil {
 					more = s.follow(ctx, began, ends, l.Pilot(i))
 				}
-				if err := w.Run(ctx, s, settings, more); err != nil {
+				if err := w.Run(ctx, s, settings, s.jobs.prolong(more)); err != nil {
 					s.fail(err)
 				}
 			}

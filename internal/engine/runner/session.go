@@ -38,7 +38,8 @@ type session struct {
 	granted  time.Time               // when the host last got the lock
 	exited   chan struct{}           // closed when the end of the process is in the history
 	restarts int
-	traffic  *sentBytes // may be nil
+	jobs     *redelivery // nil unless the scenario has a fault of the database
+	traffic  *sentBytes  // may be nil
 
 	mode    string        // the mode of each acquire
 	wait    time.Duration // how long each acquire waits
@@ -73,6 +74,7 @@ func (s *session) step(ctx context.Context, call history.Event, act func(ret *hi
 		s.pace(dog) // other hosts may wake at the same instant
 	}
 	call.Kind, call.Host, call.Lock, call.Op = history.Call, s.name, s.numbered(s.lock), s.rec.NextOp()
+	call.Job = s.jobs.jobOf(call)
 	s.rec.Put(&call)
 	ret := call
 	ret.Kind, ret.Value = history.Return, 0
@@ -226,8 +228,13 @@ func (s *session) use(ctx context.Context, call history.Event, g *workload.Grant
 	var answer workload.Answer
 	_, err := s.step(ctx, call, func(ret *history.Event, _ func()) error {
 		a.Op, a.Host, a.Grant, a.Owner, a.Token, a.TTL = ret.Op, s.name, g.Op, g.Owner, g.Token, s.ttl
+		a.Job = ret.Job
 		answer = do(ctx, a)
+		s.jobs.answered(call.Do, answer)
 		ret.Result, ret.Value, ret.Text = answer.Result, answer.Value, answer.Text
+		if answer.Duplicate {
+			ret.Code = history.CodeDuplicate
+		}
 		if cluster.IsShortage(answer.Err) {
 			s.rec.Add(history.Event{Kind: history.Shortage, Text: answer.Text})
 		}

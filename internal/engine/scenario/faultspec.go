@@ -29,6 +29,9 @@ func (s *Scenario) validateFault(m *mistakes, path string, f faults.Spec) {
 		validateKeys(m, path, f, kind)
 		validateEnds(m, path, f, kind)
 	}
+	if isKnown && kind.Database {
+		s.validateDatabaseFault(m, path, f, kind)
+	}
 	s.validateHosts(m, path, f, kind.Link() || !isKnown)
 	if !hasNodes {
 		return

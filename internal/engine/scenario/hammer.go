@@ -35,7 +35,7 @@ func (s *Scenario) validateHammer(m *mistakes) {
 			must(!k.Data || !s.system().Sharded, path, "the key hammer cannot generate %s for a Redis Cluster, because only one master has the lock", kind).Given(topology...),
 			must(!k.Data || k.Clock || !s.failsOver(), path, "the key hammer cannot generate %s for a Sentinel group: write it under faults", kind).Given(topology...),
 			must(!k.Failovers, path, "the key hammer cannot generate %s, because its target depends on who is the master", kind),
-			must(!k.Real, path, "the key hammer cannot generate %s: write it under faults", kind),
+			must(!k.Real && !k.Database, path, "the key hammer cannot generate %s: write it under faults", kind),
 			must(w >= 0 && w <= 1000, path, "%d, expected 0 to 1000", w),
 		)
 		sum += w

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lockchaos/faults"
+	"lockchaos/internal/cluster"
 )
 
 // ControlledNodes returns the nodes whose server the run must have started, because a fault controls it.
@@ -36,6 +37,8 @@ func (s *Scenario) refusedFault(borrowed func(string) string) *problem {
 		nodes := s.possibleNodes(f)
 		if kind.Failovers { // the fault chooses its nodes by itself
 			nodes = s.NodeNames()
+		} else if kind.Database {
+			nodes = []string{cluster.Resource}
 		}
 		if p := refused(fmt.Sprintf("faults[%d].fault", i), kind, nodes, borrowed); p != nil {
 			return p

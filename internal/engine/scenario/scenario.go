@@ -317,7 +317,7 @@ func (s *Scenario) RunsOn(world string) bool {
 	if (s.Resource == ResourcePostgres || s.Threads > 0 || s.realFault() != "") && world == Simulation {
 		return false // a real server cannot use virtual time either
 	}
-	if sys := s.system(); sys.Service != "" || sys.Sharded || sys.OneAddress {
+	if sys := s.system(); sys.Service != "" || sys.Sharded || sys.OneAddress || s.Standby() != "" {
 		return world == Local
 	}
 	return len(s.Worlds) == 0 || slices.Contains(s.Worlds, world) ||

@@ -117,6 +117,7 @@ func (s *Scenario) validateWorlds(m *mistakes) {
 			must(s.realFault() == "" || w != Simulation, path, "the fault %s needs real servers", s.realFault()),
 			must(s.Resource != ResourcePostgres || w != Simulation, path, "a PostgreSQL resource is a real server and cannot run in the simulation: use resource: redis"),
 			must(!s.system().OneAddress || w == Local, path, "the imitation of a managed Redis runs only on this machine").Given(topology...),
+			must(s.Standby() == "" || w != Remote, path, "a failover of the database runs only on this machine"),
 			must(!s.system().Sharded || w == Local, path, "a Redis Cluster runs only on this machine").Given(topology...),
 			must(s.system().Service == "" || w == Local, path, "%s runs only on this machine", s.system().Service).Given(topology...),
 		)

@@ -72,18 +72,17 @@ func (r *Resource) do(ctx context.Context, do history.Do, a resource.Attempt) wo
 	if !ok {
 		return workload.Answer{Result: history.Failed, Text: fmt.Sprintf("host %q has no link to the resource", a.Host)}
 	}
-	var passed bool
-	var value, version int64
+	var status, value, version int64
 	err := c.with(ctx, func(conn *pgx.Conn) error {
 		// One statement is one transaction.
-		return conn.QueryRow(ctx, `SELECT passed, after, stored FROM attempt($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
-			string(do), a.Op, a.Host, a.Grant, []byte(cmp.Or(a.Owner, a.Host)), a.Token, a.Asked, a.Seen, a.TTL.Milliseconds()).
-			Scan(&passed, &value, &version)
+		return conn.QueryRow(ctx, `SELECT status, after, stored FROM attempt($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)`,
+			string(do), a.Op, a.Host, a.Grant, []byte(cmp.Or(a.Owner, a.Host)), a.Token, a.Asked, a.Seen, a.TTL.Milliseconds(), cmp.Or(a.Job, a.Op)).
+			Scan(&status, &value, &version)
 	})
 	if err != nil {
 		return errorAnswer(err)
 	}
-	return resource.Answer(r.form, passed, value, version)
+	return resource.Answer(r.form, status, value, version)
 }
 
 // errorAnswer returns the answer for an operation that ended with an error. The result is Failed

@@ -15,7 +15,7 @@ func schema(s workload.Store, f workload.Form) string {
 	if f.Relies == workload.Tokens {
 		allow = fmt.Sprintf("CASE WHEN %s THEN fence('%s', %t, action, op, owner, token) ELSE false END", allow, f.Fence.Equal, f.Fence.Reads)
 	}
-	return fmt.Sprintf(source, s.Setup, s.Value, allow, f.Postgres.Write, cmp.Or(f.Postgres.First, "NULL"))
+	return fmt.Sprintf(source, s.Setup, s.Value, allow, f.Postgres.Write, cmp.Or(f.Postgres.First, "NULL"), cmp.Or(f.Postgres.Repeated, "false"))
 }
 
 const source = `
@@ -37,18 +37,22 @@ BEGIN
 	RETURN FOUND;
 END $$;
 CREATE FUNCTION attempt(
-	action text, op bigint, host text, grant_op bigint, owner bytea, token bigint, asked bigint, seen bigint, ttl bigint,
-	OUT passed boolean, OUT after bigint, OUT stored bigint
+	action text, op bigint, host text, grant_op bigint, owner bytea, token bigint, asked bigint, seen bigint, ttl bigint, job bigint,
+	OUT status bigint, OUT after bigint, OUT stored bigint
 ) LANGUAGE plpgsql AS $$
 #variable_conflict use_variable
 DECLARE
 	version bigint;
 	before bigint;
+	repeated boolean;
+	passed boolean;
 BEGIN
 	SELECT f.version INTO STRICT version FROM fenced f FOR UPDATE;
 	%[5]s;
 	before := %[2]s;
-	passed := %[3]s;
+	repeated := action = 'write' AND %[6]s;
+	passed := NOT repeated AND (%[3]s);
+	status := CASE WHEN repeated THEN 2 ELSE passed::int END;
 	IF passed AND action = 'write' THEN
 		%[4]s;
 		version := version + 1;

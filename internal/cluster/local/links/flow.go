@@ -192,7 +192,7 @@ func (f *flow) countHeld(rs *ruleSet) {
 		if f.conn.probe {
 			continue
 		}
-		f.link.counts.held.Add(int64(len(p.chunk.Data)))
+		f.link.counts.held[f.dir].Add(int64(len(p.chunk.Data)))
 		if p.starts && p.name != "AUTH" && rs.judge(f.dir, p) == held {
 			f.link.counts.commands.Add(1)
 		}

@@ -85,9 +85,9 @@ var (
 )
 
 type counts struct {
-	delivered               [directions]atomic.Int64
-	held, dropped, commands atomic.Int64
-	connections, unserved   atomic.Int64
+	delivered, held       [directions]atomic.Int64
+	dropped, commands     atomic.Int64
+	connections, unserved atomic.Int64
 }
 
 // Observer records what hosts do to the lock on a node.
@@ -128,15 +128,16 @@ func New(ctx context.Context, t *toxiproxy.ApiServer, api *API, name, from, titl
 // Addr returns the address at which the host reaches the node.
 func (l *Link) Addr() string { return l.addr.String() }
 
-// Counts is cheap: it reads six atomic numbers.
+// Counts is cheap: it reads a few atomic numbers.
 func (l *Link) Counts() cluster.Counts {
 	return cluster.Counts{
-		RequestBytes: l.counts.delivered[requests].Load(),
-		ReplyBytes:   l.counts.delivered[replies].Load(),
-		HeldBytes:    l.counts.held.Load(),
-		DroppedBytes: l.counts.dropped.Load(),
-		HeldCommands: l.counts.commands.Load(),
-		Connections:  l.counts.connections.Load(),
+		RequestBytes:   l.counts.delivered[requests].Load(),
+		ReplyBytes:     l.counts.delivered[replies].Load(),
+		HeldBytes:      l.counts.held[requests].Load() + l.counts.held[replies].Load(),
+		HeldReplyBytes: l.counts.held[replies].Load(),
+		DroppedBytes:   l.counts.dropped.Load(),
+		HeldCommands:   l.counts.commands.Load(),
+		Connections:    l.counts.connections.Load(),
 	}
 }
 

@@ -46,15 +46,24 @@ func Service(from *Template) service.Service {
 			return filepath.Join(dir, "postgres")
 		},
 		New: func(g *service.Group, node string) (service.Server, error) {
-			n := &Node{Dir: g.DirOf(node), login: g.Login, template: from, standby: g.Find(node).Role == cluster.RoleReplica}
-			n.Server = g.Process(node, n.command, nil)
-			n.Ready, n.Busy = n.ready, busy
-			return n, nil
+			spec := g.Find(node)
+			n := newNode(g, from, node, spec.Role == cluster.RoleReplica)
+			if spec.Standby == "" {
+				return n, nil
+			}
+			return &Replicated{n, newNode(g, from, node+".standby", true), spec.Standby == cluster.Synchronous}, nil
 		},
 		Join: join, PerNode: true,
 		Probe:   func(ctx context.Context, _ wire.Login, from, addr string) error { return AskForTLS(ctx, from, addr) },
 		Observe: func(t service.Target) service.Observer { return &observer{Target: t} },
 	}
+}
+
+func newNode(g *service.Group, from *Template, name string, isStandby bool) *Node {
+	n := &Node{Dir: g.DirOf(name), login: g.Login, template: from, standby: isStandby}
+	n.Server = g.Process(name, n.command, nil)
+	n.Ready, n.Busy = n.ready, busy
+	return n
 }
 
 // Open starts the node for the first time, on a free port. The first node of a machine needs

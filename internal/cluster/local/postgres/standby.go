@@ -40,7 +40,7 @@ func join(ctx context.Context, g *service.Group) (service.Failovers, error) {
 	if m.link, err = g.Via(second.Name, first.Name); err != nil {
 		return nil, err
 	}
-	if err := m.follow(ctx, first.MinReplicas > 0); err != nil {
+	if err := m.standby.follow(ctx, m.primary, m.link, first.MinReplicas > 0); err != nil {
 		return nil, fmt.Errorf("node %s does not follow %s: %w", second.Name, first.Name, err)
 	}
 	watching, stop := context.WithCancel(context.Background())
@@ -49,21 +49,22 @@ func join(ctx context.Context, g *service.Group) (service.Failovers, error) {
 	return m, nil
 }
 
-func (m *manager) follow(ctx context.Context, synchronous bool) error {
+// follow makes n the standby of a primary, which it reaches at addr.
+func (n *Node) follow(ctx context.Context, primary *Node, addr string, synchronous bool) error {
 	ctx, cancel := context.WithTimeout(ctx, process.ReadyTimeout)
 	defer cancel()
-	host, port, _ := net.SplitHostPort(m.link)
-	err := m.standby.configure(fmt.Sprintf("primary_conninfo = 'host=%s port=%s user=%s password=%s'", host, port, pglogin.User, m.primary.login))
+	host, port, _ := net.SplitHostPort(addr)
+	err := n.configure(fmt.Sprintf("primary_conninfo = 'host=%s port=%s user=%s password=%s'", host, port, pglogin.User, primary.login))
 	state := "async"
 	if synchronous {
 		state = "sync"
-		err = errors.Join(err, m.primary.configure("synchronous_standby_names = '*'"))
+		err = errors.Join(err, primary.configure("synchronous_standby_names = '*'"))
 	}
 	if err != nil {
 		return err
 	}
 	streams := fmt.Sprintf("SELECT EXISTS (SELECT FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = '%s')", state)
-	return errors.Join(m.primary.await(ctx, streams), m.standby.await(ctx, "SELECT true")) // the standby gets its password from the primary
+	return errors.Join(primary.await(ctx, streams), n.await(ctx, "SELECT true")) // the standby gets its password from the primary
 }
 
 func (m *manager) watch(ctx context.Context) {
@@ -96,7 +97,11 @@ func (m *manager) replace(ctx context.Context) bool {
 	if m.primary.hasEnded() && m.primary.configure(readOnly) != nil {
 		return false
 	}
-	return m.standby.await(ctx, "SELECT CASE WHEN pg_is_in_recovery() THEN pg_promote() ELSE true END") == nil
+	return m.standby.promote(ctx) == nil
+}
+
+func (n *Node) promote(ctx context.Context) error {
+	return n.await(ctx, "SELECT CASE WHEN pg_is_in_recovery() THEN pg_promote() ELSE true END")
 }
 
 func (m *manager) reachesPrimary(ctx context.Context) bool {
