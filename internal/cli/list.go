@@ -84,10 +84,13 @@ func listOverview(width int) string {
 // listFaults describes the values of --faults, and then the faults that they consist of.
 func listFaults(width int) string {
 	var byDefault, onRequest, ofScenarios [][]string
-	for _, f := range catalogue.All() {
+	for _, f := range catalogue.WithDatabase() {
 		row := []string{f.Name, f.About}
 		if f.Of != nil {
 			row[1] += " --faults " + f.Of.Name + " includes this variant."
+		}
+		if f.OfDatabase {
+			row[1] += " Only for hammer, with the counter."
 		}
 		if f.Default {
 			byDefault = append(byDefault, row)

@@ -35,6 +35,9 @@ func (w Workload) Guard(typed string) string {
 	return f.Name
 }
 
+// Protects reports whether the form promises right data, whatever the lock does.
+func (f Form) Protects() bool { return f.Relies == Tokens || f.Relies == Itself }
+
 // Weakness says in a sentence how the form lets data go wrong although the tokens rise, or returns "".
 func (f Form) Weakness() string {
 	if f.Relies != Tokens || f.Fence.Reads {

@@ -152,23 +152,25 @@ func testGiftCard(t *testing.T, s server) {
 }
 
 func testCounter(t *testing.T, s server) {
-	s.expect(t, "SELECT save_counter(1, 0, 1)", "f") // no row
+	s.expect(t, "SELECT save_counter(1, 'a', 0, 1)", "f") // no row
 	s.expect(t, fmt.Sprintf("INSERT INTO counters SELECT generate_series(1, %d)", races), "")
-	s.race(t, "SELECT save_counter(RACE, 0, 1)"+slowCommit, 1, "t", "f")
-	s.expect(t, "SELECT save_counter(1, 1, 2)", "t")
-	s.expect(t, "SELECT save_counter(1, 1, 9)", "f") // a stale holder
+	s.race(t, "SELECT save_counter(RACE, 'jobCLIENT', 0, 1)"+slowCommit, 1, "t", "f")
+	s.expect(t, "SELECT save_counter(1, 'a', 1, 2)", "t")
+	s.expect(t, "SELECT save_counter(1, 'b', 1, 9)", "f") // a stale holder
+	s.expect(t, "SELECT save_counter(1, 'a', 2, 3)", "t") // a retry after a lost reply
 	s.expect(t, "SELECT value FROM counters WHERE id = 1", "2")
 }
 
 func testDocument(t *testing.T, s server) {
-	s.expect(t, "SELECT save_document(1, 0, 'new')", "f") // no row
+	s.expect(t, "SELECT save_document(1, 'a', 0, 'new')", "f") // no row
 	s.expect(t, fmt.Sprintf("INSERT INTO documents SELECT generate_series(1, %d)", races), "")
-	s.race(t, "SELECT save_document(RACE, 0, 'old')"+slowCommit, 1, "t", "f")
+	s.race(t, "SELECT save_document(RACE, 'jobCLIENT', 0, 'old')"+slowCommit, 1, "t", "f")
 	s.expect(t, "SELECT version FROM documents WHERE id = 1; ROLLBACK", "1") // a read needs no commit
-	s.expect(t, "SELECT save_document(1, 1, 'new')", "t")
-	s.expect(t, "SELECT save_document(1, 1, 'stale')", "f")
+	s.expect(t, "SELECT save_document(1, 'a', 1, 'new')", "t")
+	s.expect(t, "SELECT save_document(1, 'b', 1, 'stale')", "f")
+	s.expect(t, "SELECT save_document(1, 'a', 2, 'twice')", "t") // a retry after a lost reply
 	s.expect(t, "DELETE FROM documents WHERE id = 1 RETURNING body", "new")
-	s.expect(t, "SELECT save_document(1, 2, 'stale')", "f")
+	s.expect(t, "SELECT save_document(1, 'b', 2, 'stale')", "f")
 }
 
 func testNightly(t *testing.T, s server) {
@@ -240,10 +242,10 @@ var rules = map[string]rule{
 		return c("INSERT INTO cards VALUES (%d, 3) ON CONFLICT DO NOTHING; SELECT pay(%[1]d%d, %[1]d, 1)", id, a.Asked) == "paid"
 	}},
 	"document.sql": {[]int64{1, 2, 3}, func(c client, id int, a resource.Attempt) bool {
-		return c("INSERT INTO documents VALUES (%d) ON CONFLICT DO NOTHING; SELECT save_document(%[1]d, %d, '%d')", id, a.Seen, a.Asked) == "t"
+		return c("INSERT INTO documents VALUES (%d) ON CONFLICT DO NOTHING; SELECT save_document(%[1]d, '%d', %d, '%d')", id, a.Op, a.Seen, a.Asked) == "t"
 	}},
 	"counter.sql": {[]int64{1, 2, 3}, func(c client, id int, a resource.Attempt) bool {
-		return c("INSERT INTO counters VALUES (%d) ON CONFLICT DO NOTHING; SELECT save_counter(%[1]d, %d, %d)", id, a.Seen, a.Asked) == "t"
+		return c("INSERT INTO counters VALUES (%d) ON CONFLICT DO NOTHING; SELECT save_counter(%[1]d, '%d', %d, %d)", id, a.Op, a.Seen, a.Asked) == "t"
 	}},
 	"nightly.sql": {[]int64{1, 3, 5}, func(c client, id int, a resource.Attempt) bool {
 		return c("SELECT start_run('job%d', date '2026-12-19' + %d)", id, a.Asked) == "1"
@@ -276,7 +278,7 @@ func testMeasuredRule(t *testing.T, s server, r *redistest.Server, c Case, rule 
 				// The guard tells a heartbeat from a start. The printed code has one call for both.
 				want = guard.Write(t.Context(), resource.Attempt{Host: host})
 			}
-			if got := rule.accepts(s[0], id, a); got != (want.Result == history.OK) {
+			if got := rule.accepts(s[0], id, a); got != (want.Result == history.OK || want.Duplicate) {
 				t.Fatalf("seed %d, %+v: the printed code accepts it: %t, but the guard %s answers %+v", id, a, got, c.Guard, want)
 			}
 		}

@@ -18,8 +18,8 @@ func testPausedBeforeCommit(t *testing.T, db *database) {
 		"payment":   {"SELECT 1", "SELECT start_charge(1)", "t"},
 		"streams":   {"SELECT 1", "SELECT play_stream(1, 'dCLIENT', 1, '1 hour')", "t"},
 		"gift-card": {"INSERT INTO cards VALUES (1, 10)", "SELECT pay(CLIENT, 1, 10)", "paid"},
-		"counter":   {"INSERT INTO counters (id) VALUES (1)", "SELECT save_counter(1, 0, 1)", "t"},
-		"document":  {"INSERT INTO documents (id) VALUES (1)", "SELECT save_document(1, 0, 'new')", "t"},
+		"counter":   {"INSERT INTO counters (id) VALUES (1)", "SELECT save_counter(1, 'a', 0, 1)", "t"},
+		"document":  {"INSERT INTO documents (id) VALUES (1)", "SELECT save_document(1, 'a', 0, 'new')", "t"},
 		"nightly":   {"SELECT 1", "SELECT start_run('job', '2026-12-19')", "1"},
 		"relay":     {"SELECT 1", "SELECT accept_event('mail', 1)", "t"},
 	} {

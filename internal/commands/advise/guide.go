@@ -68,6 +68,7 @@ type Case struct {
 // Limits of more than one file.
 const (
 	streamTimeout  = "A device must stop playing when its TTL expires without a successful renewal, because another device can then take its place."
+	databaseFaults = "To see the id of the job stop a retry, run `./chaos hammer --faults db-lost-reply,db-restart,db-failover`."
 	versionRefusal = "The database refuses the second of two writes, even if its client has the lock. That client must read again, and repeat its work."
 )
 
@@ -123,17 +124,18 @@ var Cases = []Case{
 		Writes: withValue("pays with the card (purchases of the card: %d)"),
 	},
 	{
-		Name: "document", Does: "change a shared value, such as a document", Question: "token", Form: "compare-and-set on a version column",
+		Name: "document", Does: "change a shared value, such as a document", Question: "token", Form: "compare-and-set on a version column, with the id of the job",
 		Language: "sql", Code: code("document.sql"), fence: code("fence.sql"),
 		Design: [2]string{
-			"Each write names the version that its client has read, and the database refuses it if the document has changed since.",
+			"Each write names the version that its client has read, and the database refuses it if the document has changed since, or if it has stored the same job.",
 			"A holder that was paused past its lease overwrites nothing, and Redis has no token counter to lose.",
 		},
 		Limits: []string{versionRefusal},
 		Unmeasured: []string{
 			"The runs test compare-and-set. To measure a fence on reads and writes, run `./chaos run single/pause-after-acquire --guard none,fence-read --on sim`.",
+			databaseFaults,
 		},
-		Scenario: "single/pause-after-acquire", Guard: "version", Finding: "lost-update", Harm: "an update was lost",
+		Scenario: "single/counter", Guard: workload.IdempotencyKey, Finding: "lost-update", Harm: "an update was lost",
 		Writes: withValue("writes (value: %d)"),
 	},
 	{
@@ -195,14 +197,15 @@ var Cases = []Case{
 		Writes: withValue("stores its result (value: %d)"),
 	},
 	{
-		Name: "counter", Does: "read a value, change it and write it back", Question: "atomic", Form: "compare-and-set on a version column",
+		Name: "counter", Does: "read a value, change it and write it back", Question: "atomic", Form: "compare-and-set on a version column, with the id of the job",
 		Language: "sql", Code: code("counter.sql"),
 		Design: [2]string{
-			"Each write names the version that its client has read, and the database refuses it if the row has changed since.",
+			"Each write names the version that its client has read, and the database refuses it if the row has changed since, or if it has stored the same job.",
 			"Compare-and-set needs no fencing token, so it works with any lock. The lock only keeps conflicts rare.",
 		},
-		Limits:   []string{versionRefusal},
-		Scenario: "single/pause-after-acquire", Guard: "version", Finding: "lost-update", Harm: "an update was lost",
+		Limits:     []string{versionRefusal},
+		Unmeasured: []string{databaseFaults},
+		Scenario:   "single/counter", Guard: workload.IdempotencyKey, Finding: "lost-update", Harm: "an update was lost",
 		Writes: withValue("writes (value: %d)"),
 	},
 }

@@ -35,7 +35,7 @@ func toCount(h *history.History, s *scenario.Scenario, v *checker.Verdict) (tall
 	if v.Progress == nil {
 		return tally.Run{}, errors.New("this run was not made by chaos hammer")
 	}
-	return tally.Run{Scenario: tally.Upgraded(s), Verdict: v, Evidence: evidence.Of(r, v)}, nil
+	return tally.Run{Scenario: tally.Upgraded(s), Guard: h.Header.Guard, Verdict: v, Evidence: evidence.Of(r, v)}, nil
 }
 
 // Round has the counts of one saved run.
@@ -98,6 +98,9 @@ func (r *Round) Lacks(kind string) string {
 	if k := plan.Find(kind); k != nil && n.Faults[kind] == 0 {
 		return "no " + k.Noun + " took effect"
 	}
+	if x, isOfDatabase := n.Jobs[kind]; isOfDatabase && !x.IsTested() {
+		return x.WhyUntested()
+	}
 	tries := tally.Cell(n.Trials).Where(func(t tally.Trial) bool { return t.Kind == kind && t.SeeksTwoHolders() })
 	if len(tries) > 0 && tries.With(trial.Untested).N() == tries.N() {
 		return tries.Explain()
@@ -120,6 +123,11 @@ func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 	}
 	if s := counts.Stranded; s != nil {
 		all = append(all, results.Incident{Kind: NeverBack, Story: s.Words + ".", From: s.From, To: s.To})
+	}
+	for _, kind := range slices.Sorted(maps.Keys(counts.Jobs)) {
+		if x := counts.Jobs[kind]; x.AreDamaged() && counts.Example(kind) == nil {
+			all = append(all, results.Incident{Kind: kind, Story: x.Story, From: x.At, To: x.At})
+		}
 	}
 	kinds := catalogue.InOrder(slices.Sorted(maps.Keys(counts.Incidents)))
 	slices.Reverse(kinds)

@@ -40,7 +40,8 @@ type lock struct {
 	hasOwnTimeouts bool
 	isBeside       bool // see Caller.Beside
 	// hasSettings is set if we have added client settings to the user's lock.
-	hasSettings bool
+	hasSettings   bool
+	skipsDatabase bool // see catalogue.Setup
 }
 
 // addLocks reads the locks, and gives each its name and its guards.
@@ -57,6 +58,9 @@ func (p *Plan) addLocks(o request) (err error) {
 		l.name, l.series, l.isBeside = nameOf(l), l.LastingLabel(columns), i < o.Beside
 		l.skipsMinority = l.System.Replicas > 0 && !namesMinority
 		l.hasOwnTimeouts = o.TTL.Given || o.DownAfter.Given || l.Theirs != nil || l.Spec.Settings.Has(lockspec.DownAfter)
+	}
+	p.chooseDatabaseLock()
+	for _, l := range p.locks {
 		if err := p.setGuards(l, l.Fenced || l.External()); err != nil { // Run finds out whether an external lock has tokens
 			return err
 		}
@@ -82,6 +86,7 @@ func parseLocks(texts []string, servers experiment.Servers) ([]*lock, error) {
 func (l *lock) target() catalogue.Setup {
 	on := catalogue.SetupOf(l.Deployment)
 	on.HasMinority, on.HasSettings = on.HasMinority && !l.skipsMinority, on.HasSettings || l.hasSettings
+	on.SkipsDatabase = l.skipsDatabase
 	return on
 }
 
@@ -167,6 +172,9 @@ func (p *Plan) setGuards(l *lock, hasTokens bool) error {
 	l.guards = p.guards
 	if l.guards == nil {
 		l.guards = slices.Compact([]string{workload.None, p.workload.BestGuard(hasTokens), p.workload.BestGuard(false)})
+		if p.meetsDatabase(l) {
+			l.guards = append(l.guards, workload.IdempotencyKey)
+		}
 	}
 	if i := slices.IndexFunc(l.guards, p.checksTokens); i >= 0 && !hasTokens {
 		return input.BadValue("guard", "%s: it needs a fencing token, but %s gives none. Use %s", l.guards[i], l.Label(), p.workload.BestGuard(false))
@@ -179,24 +187,27 @@ func (p *Plan) formOf(guard string) workload.Form {
 	return form
 }
 
-// rows returns an empty row for each lock and guard. The third default guard of each lock comes last, because programs
-// may rely on the places of the other rows.
+// rows returns an empty row for each lock and guard. The third default guard of each lock follows the first two of all locks,
+// and the idempotency key comes last, because programs may rely on the places of the rows.
 func (p *Plan) rows() []*tally.Row {
-	var first, last []*tally.Row
+	var first, third, last []*tally.Row
 	for _, l := range p.locks {
 		for i, guard := range l.guards {
-			if p.guards == nil && i >= 2 {
-				last = append(last, p.row(l, guard))
-			} else {
-				first = append(first, p.row(l, guard))
+			switch row := p.row(l, guard); {
+			case p.guards == nil && guard == workload.IdempotencyKey:
+				last = append(last, row)
+			case p.guards == nil && i >= 2:
+				third = append(third, row)
+			default:
+				first = append(first, row)
 			}
 		}
 	}
-	return append(first, last...)
+	return slices.Concat(first, third, last)
 }
 
 func (p *Plan) row(l *lock, guard string) *tally.Row {
-	fenced, guarded := p.checksTokens(guard), protects(p.formOf(guard))
+	fenced, guarded := p.checksTokens(guard), p.formOf(guard).Protects()
 	label := map[string]string{workload.None: workload.Unfenced, p.workload.BestGuard(true): workload.Fenced}[guard]
 	if !fenced && guarded {
 		label = ""

@@ -40,8 +40,15 @@ type request struct {
 }
 
 // defaultFaults returns the faults of a call that names none.
-func defaultFaults() []string {
-	return catalogue.Names(lists.Where(catalogue.All(), func(k *catalogue.Fault) bool { return k.Default && k.Of == nil }))
+func (o request) defaultFaults() []string {
+	if o.Workload.Value != workloads.Default().Name {
+		return defaultsAmong(catalogue.All())
+	}
+	return defaultsAmong(catalogue.WithDatabase())
+}
+
+func defaultsAmong(entries []*catalogue.Fault) []string {
+	return catalogue.Names(lists.Where(entries, func(k *catalogue.Fault) bool { return k.Default && k.Of == nil }))
 }
 
 const (
@@ -85,9 +92,9 @@ func (o request) settings() (s tally.Settings, err error) {
 	return s, nil
 }
 
-// narrowsFaults reports whether the user has left out one of the default faults.
+// narrowsFaults reports whether the user has left out one of the default faults of the lock.
 func (o request) narrowsFaults() bool {
-	return slices.ContainsFunc(defaultFaults(), func(name string) bool { return !slices.Contains(o.Faults.Value, name) })
+	return slices.ContainsFunc(defaultsAmong(catalogue.All()), func(name string) bool { return !slices.Contains(o.Faults.Value, name) })
 }
 
 // kinds returns the staged faults.
@@ -115,7 +122,7 @@ func (o request) kinds() (kinds []*catalogue.Fault, err error) {
 			kinds = append(kinds, k)
 		}
 	}
-	return kinds, nil
+	return withDatabaseParts(kinds), nil
 }
 
 // namedIn returns the faults that some values of --faults name, without their variants.

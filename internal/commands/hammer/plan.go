@@ -91,10 +91,10 @@ func New(e experiment.Experiment, c Caller) (p *Plan, err error) {
 	if e.Command == experiment.Versus {
 		return newSearch(request{e, c})
 	}
-	if e.Faults.Value == nil {
-		e.Faults.Value = defaultFaults()
-	}
 	o := request{e, c}
+	if o.Faults.Value == nil {
+		o.Faults.Value = o.defaultFaults()
+	}
 	p = &Plan{command: o.Repeat, world: o.World.Value, machine: ofThisMachine(), jobs: o.Jobs.Value}
 	p.mode = o.mode(p)
 	if p.settings, err = o.settings(); err != nil {
@@ -110,7 +110,10 @@ func New(e experiment.Experiment, c Caller) (p *Plan, err error) {
 	if p.kinds, err = o.kinds(); err != nil {
 		return nil, err
 	}
-	if !slices.Equal(o.Faults.Value, defaultFaults()) {
+	if err := p.chooseResource(o); err != nil {
+		return nil, err
+	}
+	if !slices.Equal(o.Faults.Value, o.defaultFaults()) {
 		p.named = namedIn(o.Faults.Value)
 	}
 	if err := workloads.CheckGuards(o.Guards.Value, p.workload); err != nil {

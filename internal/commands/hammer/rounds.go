@@ -27,6 +27,8 @@ func (m *scripted) roundOf(k *catalogue.Fault, number int) round {
 	switch {
 	case k.Moves:
 		return round{length: f.End(m.times), faults: []plan.Fault{f}}
+	case k.OfDatabase:
+		return round{faults: []plan.Fault{{Kind: k, At: warmUp}}}
 	case k == catalogue.CrashWithSettings:
 		return round{faults: []plan.Fault{f.Watched()}}
 	case m.workload.Size != nil && k.Alone && !k.Leads && !k.Has(catalogue.LaggingCrash):
@@ -159,7 +161,7 @@ func (m *scripted) singleRounds(cycle, earlier int) (all []round) {
 		r.faults[0].Number = cycle
 		all = append(all, slices.Repeat([]round{r}, m.watchedRounds(r))...)
 	}
-	return all
+	return append(all, m.databaseRounds()...)
 }
 
 // watchedRounds gives a test with --for enough outages of each failover to compare them with those of another.

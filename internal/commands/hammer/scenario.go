@@ -1,6 +1,7 @@
 package hammer
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -28,7 +29,7 @@ func (p *Plan) serversAndClient(l *lock, r round, name string, guards []string) 
 	if r.isRandom {
 		s.About, s.RandomFaults = "workers hammer the resource under random faults", true
 	}
-	s.Guards, s.Control = guards, scenario.NoControl
+	s.Guards, s.Control, s.Resource = guards, scenario.NoControl, cmp.Or(p.settings.Resource, s.Resource)
 	s.Lock.TTL = locks.Duration(p.timesIn(r.alone()).TTL)
 	if p.needsSlowerTries(s.Lock) {
 		s.Lock.TimeoutFactor = new(shortestTry.Seconds() / s.Lock.TTL.D().Seconds())
@@ -108,12 +109,17 @@ func (p *Plan) addTimeLimits(s *scenario.Scenario, l *lock, r round) {
 	}
 }
 
-// addExpectations allows any outcome, except wrong data behind a guard.
-func (p *Plan) addExpectations(s *scenario.Scenario) {
+// addExpectations allows any outcome, except wrong data behind a guard that claims the faults.
+func (p *Plan) addExpectations(s *scenario.Scenario, r round) {
 	s.Expect = map[string]scenario.Expect{}
 	for _, guard := range s.Guards {
 		e := scenario.Expect{Outcome: scenario.AnyOutcome, May: []string{checker.Lockout, checker.SleepingWaiter}}
-		if protects(p.formOf(guard)) {
+		switch k, form := r.alone(), p.formOf(guard); {
+		case k != nil && k.DatabasePart() != nil:
+			if k.IsClaimedBy(form) {
+				e.Never = append(p.damages(), checker.RepeatedJob, checker.LostJob)
+			}
+		case form.Protects():
 			e.Never = p.damages()
 		}
 		s.Expect[guard] = e
@@ -141,10 +147,6 @@ func (p *Plan) needsSlowerTries(l scenario.Lock) bool {
 
 func (p *Plan) checksTokens(guard string) bool { return p.formOf(guard).Relies == workload.Tokens }
 
-func protects(f workload.Form) bool {
-	return f.Relies == workload.Tokens || f.Relies == workload.Itself
-}
-
 // experiment returns one round for one lock, as a file would give it.
 func (p *Plan) experiment(l *lock, r round, name string, guards ...string) (*scenario.Scenario, error) {
 	return deployment.AsSaved(p.unsaved(l, r, name, guards))
@@ -155,6 +157,6 @@ func (p *Plan) unsaved(l *lock, r round, name string, guards []string) *scenario
 	p.addWorkers(s, r)
 	p.addFaults(s, l, r)
 	p.addTimeLimits(s, l, r)
-	p.addExpectations(s)
+	p.addExpectations(s, r)
 	return s
 }

@@ -141,6 +141,9 @@ func (m *scripted) fitKinds(batch runner.Batch) error {
 	if asked > 0 && len(m.kinds) == 0 {
 		return input.BadValue("faults", "%s: %s", m.skipped[0].Kind, m.skipped[0].Why)
 	}
+	for _, k := range m.kindsWhere(func(k *catalogue.Fault) bool { return k.OfDatabase && !m.hasTarget(k) }) {
+		m.skip(k, "it runs only with the first lock")
+	}
 	m.kinds = m.kindsWhere(m.hasTarget)
 	return nil
 }

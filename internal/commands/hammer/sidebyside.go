@@ -78,10 +78,13 @@ func (p *Plan) isSideBySide() bool { return p.settings.SideBySide > 0 }
 
 // firstGuard returns the guard whose runs get every fault. It protects nothing, if the lock has such a guard.
 func (p *Plan) firstGuard(l *lock) string {
-	return l.guards[max(0, slices.IndexFunc(l.guards, func(guard string) bool { return !protects(p.formOf(guard)) }))]
+	return l.guards[max(0, slices.IndexFunc(l.guards, func(guard string) bool { return !p.formOf(guard).Protects() }))]
 }
 
 // skipsRound reports whether a guard is spared a round. Side by side, it meets only a pause, if another run has all faults.
 func (p *Plan) skipsRound(l *lock, guard string, r round) bool {
+	if k := r.alone(); k != nil && k.DatabasePart() != nil { // it tests the guards
+		return false
+	}
 	return guard != p.firstGuard(l) && (r.isForFailovers && !l.replacesServers() || p.isSideBySide() && slices.Contains(p.kinds, catalogue.Pause) && r.faults[0].Kind != catalogue.Pause)
 }

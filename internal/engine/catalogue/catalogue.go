@@ -26,8 +26,10 @@ type Fault struct {
 	// OfHolder is set if the fault keeps the holder from finishing its work within its lease. It begins after the
 	// holder's read, or with AfterCheck between its last check of the lease and its write.
 	OfHolder, AfterCheck bool
-	// OfWorker is set for each other fault of a worker or its connections. All remaining faults hit servers.
+	// OfWorker is set for each other fault of a worker or its connections.
 	OfWorker bool
+	// OfDatabase is set if the fault hits a write to the counter. NeedsPostgres is set if Redis cannot store that then.
+	OfDatabase, NeedsPostgres bool
 	// Repaired is set if the fault lasts until we end it. The system must get over each other fault by itself.
 	Repaired bool
 	// Stops is set if the process of its target is dead or stopped for a while. Queries is set if the fault needs a
@@ -107,8 +109,8 @@ func (f *Fault) AppliesTo(on Setup) bool { return f.appliesTo == nil || f.applie
 // Stored returns the ID of the fault's row in versus.json, which is also in the names of its failure files.
 func (f *Fault) Stored() string { return cmp.Or(f.stored, f.Name) }
 
-// HitsServer reports whether the target of the fault is a server.
-func (f *Fault) HitsServer() bool { return !f.OfHolder && !f.OfWorker }
+// HitsServer reports whether the target of the fault is a server of the lock.
+func (f *Fault) HitsServer() bool { return !f.OfHolder && !f.OfWorker && !f.OfDatabase }
 
 // SharesRow reports whether the fault counts in the row of another.
 func (f *Fault) SharesRow() bool { return f.Of != nil && f.Below == nil }

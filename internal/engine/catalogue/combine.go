@@ -64,7 +64,7 @@ func usualForms(parts []*Fault) (all []*Fault) {
 // Selects returns the variants that the name of a fault also selects. Those of a combination have a variant in place of
 // one of its entries.
 func (f *Fault) Selects() (all []*Fault) {
-	for _, variant := range All() {
+	for _, variant := range WithDatabase() {
 		if variant.Of == f {
 			all = append(all, variant)
 		} else if combined := f.With(variant); combined != nil {
@@ -85,7 +85,7 @@ func (f *Fault) With(variant *Fault) *Fault {
 	return combined
 }
 
-// Controls returns each entry of a combination, and each variant of them that looks for a second holder. Injected
+// Controls returns each entry of a combination that hits the lock, and each variant of them that looks for a second holder. Injected
 // alone, they show whether one entry prevents the harm of another.
 func (f *Fault) Controls() []*Fault {
 	return slices.DeleteFunc(All(), func(p *Fault) bool {
@@ -101,14 +101,17 @@ func conflict(a, b *Fault) string {
 	if a.OfHolder && b.OfHolder {
 		return fmt.Sprintf("%s and %s each make the holder lose its lease, so they cannot be combined. Separate them with a comma", a.Name, b.Name)
 	}
+	if a.OfDatabase && b.OfDatabase {
+		return fmt.Sprintf("%s and %s would hit the same write, so they cannot be combined. Separate them with a comma", a.Name, b.Name)
+	}
 	for _, pair := range [][2]*Fault{{a, b}, {b, a}} {
 		switch one, other := pair[0], pair[1]; {
 		case one == CrashWithSettings:
 			return fmt.Sprintf("%s differs only in the client's settings, so it cannot be combined. Use %s, and give the lock its settings", one.Name, Crash.Name)
 		case one.Of == other:
 			return fmt.Sprintf("%s is a variant of %s. Separate them with a comma", one.Name, other.Name)
-		case one == LateCommand && !other.OfHolder:
-			return fmt.Sprintf("%s needs healthy servers until its worker has the lock, so it combines only with a fault of the holder", one.Name)
+		case one == LateCommand && !other.OfHolder && !other.OfDatabase:
+			return fmt.Sprintf("%s needs healthy servers until its worker has the lock, so it combines only with a fault of the holder or of the database", one.Name)
 		case one.IsMomentOfAnother() && !other.fitsIntoFailover():
 			return fmt.Sprintf("%s needs an undisturbed failover, so it cannot be combined with %s", one.Name, other.Name)
 		case one.Moves && other.Moves:
@@ -139,6 +142,7 @@ func (f *Fault) Lacks(on Setup) string {
 	if f.Combines == nil && !f.AppliesTo(on) {
 		return f.Needs
 	}
+	on.SkipsDatabase = false // a combination depends on the lock
 	if i := slices.IndexFunc(f.Combines, func(p *Fault) bool { return !p.AppliesTo(on) }); i >= 0 {
 		return f.Combines[i].Needs
 	}

@@ -9,7 +9,7 @@ import (
 	"lockchaos/internal/engine/scenario"
 )
 
-// All returns the entries, in the order of a table.
+// All returns the entries that hit the lock or its workers, in the order of a table.
 func All() []*Fault {
 	return []*Fault{
 		Pause, EarlyPause, Suspend, LateWrite, HolderCrash, CutOff, Reset, WorkerClock,

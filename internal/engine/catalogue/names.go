@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/faults"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/nearest"
 )
 
@@ -20,7 +21,7 @@ func Find(name string) *Fault {
 
 // InOrder returns the faults with some names, each once: the entries in the order of a table, and then the combinations.
 func InOrder(names []string) []*Fault {
-	all := slices.DeleteFunc(All(), func(f *Fault) bool { return !slices.Contains(names, f.Name) })
+	all := slices.DeleteFunc(WithDatabase(), func(f *Fault) bool { return !slices.Contains(names, f.Name) })
 	for _, name := range names {
 		if f := Find(name); f != nil && !slices.Contains(all, f) {
 			all = append(all, f)
@@ -41,10 +42,7 @@ func Names(all []*Fault) (names []string) {
 func FindStored(id string) *Fault { return entry(func(f *Fault) bool { return f.Stored() == id }) }
 
 func entry(fits func(*Fault) bool) *Fault {
-	if i := slices.IndexFunc(All(), fits); i >= 0 {
-		return All()[i]
-	}
-	return nil
+	return lists.Find(WithDatabase(), fits)
 }
 
 // Parse reads one value of --faults: the name of an entry, its ID in versus.json, or several of them joined by a plus.
@@ -82,5 +80,5 @@ func unknown(name string, others []string) error {
 	if _, isOfScenario := faults.Find(name); isOfScenario && ofScenarios[name] != nil {
 		return fmt.Errorf("%q can only be used in a scenario file: did you mean %s?", name, ofScenarios[name].Name)
 	}
-	return fmt.Errorf("%q%s", name, nearest.Instead(name, append(Names(All()), others...)))
+	return fmt.Errorf("%q%s", name, nearest.Instead(name, append(Names(WithDatabase()), others...)))
 }

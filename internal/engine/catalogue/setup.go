@@ -36,6 +36,8 @@ type Setup struct {
 	DownAfter time.Duration
 	// HasSettings is set if we recommend settings for its client against a dead server, and can run it with them.
 	HasSettings bool
+	// SkipsDatabase is set if another lock of the test gets the faults of the database, which do not depend on the lock.
+	SkipsDatabase bool
 	// Second is a server that has the lock, besides the first one or the leader. It is "" if there is none.
 	Second string
 }

@@ -24,6 +24,13 @@ func (f *Fault) Variants(on Setup) (all []Variant) {
 	if f.Combines == nil {
 		return []Variant{{Order: []*Fault{f}}}
 	}
+	if part := f.DatabasePart(); part != nil { // it waits for the next write, whatever its place
+		all = f.withoutDatabase().Variants(on)
+		for i := range all {
+			all[i].Order = append(slices.Clip(all[i].Order), part)
+		}
+		return all
+	}
 	mayCutMinority := f.Has(Partition) && on.HasMinority && !f.NeedsBareMajority()
 	for _, second := range subsets(slices.DeleteFunc(slices.Clone(f.Combines), func(p *Fault) bool { return !p.mayHitSecond(on) })) {
 		for _, order := range orders(f.Combines) {

@@ -39,6 +39,7 @@ type Experiment struct {
 
 	// The workload.
 	Workload, Work Setting[string]
+	Resource       Setting[string]
 	Workers        Setting[int]
 	Rest           Setting[time.Duration]
 	Guards         Setting[[]string]

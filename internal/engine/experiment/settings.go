@@ -61,6 +61,7 @@ func (e *Experiment) settings() []declaration {
 		// The workload.
 		declare(&e.Workload, Hammer, "workload", workloads.Default().Name, "the work that the lock protects: a `name` from chaos list workloads").inSuite(),
 		declare(&e.Workload, Versus, "workload", workloads.Default().Name, "the work that the lock protects: "+strings.Join(workloads.Names(), ", ")).inSuite(),
+		declare(&e.Resource, Hammer, "resource", "", "the `database` that stores the protected data: redis or postgres (default: redis, or postgres for db-restart and db-failover)").inSuite(),
 		declare(&e.Work, Hammer, "work", "50ms", "the `time` for which a worker holds the lock, a range such as 0s-2s, or for the estimate a distribution or file as in chaos odds").inSuite(),
 		declare(&e.Work, Versus, "work", "50ms", "how long a worker works while it has the lock").inSuite().asTime(),
 		declare(&e.Workers, Hammer, "workers", 5, "competing workers, up to 50 per key").inSuite(),
@@ -68,7 +69,7 @@ func (e *Experiment) settings() []declaration {
 		declare(&e.Workers, Explore, "hosts", 2, "how many workers compete for the lock; some test cases add more").inSuite().positive(),
 		declare(&e.Rest, Hammer, "rest", 100*time.Millisecond, "how long a worker waits after a release, up to one TTL; less also speeds up retries").inSuite(),
 		declare(&e.Guards, Hammer, "guard", nil,
-			"the `guards` that protect the data: none, fenced (fencing tokens) or version (compare-and-set); see chaos list guards (default: all three, if the lock has tokens)").inSuite(),
+			"the `guards` that protect the data: none, fenced (fencing tokens), version (compare-and-set) or idempotency-key; see chaos list guards (default: each that the lock and the faults can test)").inSuite(),
 		declare(&e.Guards, Run, "guard", nil, "run only these guards; unfenced is the same as none, and fenced selects the fencing check that also covers reads (default: all guards of each scenario)"),
 
 		// The faults, and the search for their worst case.

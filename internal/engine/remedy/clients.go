@@ -39,7 +39,7 @@ func NoSetOnExtend() Remedy {
 	}
 }
 
-// LimitsOf names the failures that a guard does not prevent, and that no run tries. The text begins with a space, or is "".
+// LimitsOf names the failures that a guard does not prevent, for a test without faults of the database. The text begins with a space, or is "".
 func LimitsOf(guard string) string {
 	if guard != "version" {
 		return ""

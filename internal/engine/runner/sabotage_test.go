@@ -92,6 +92,7 @@ var sabotages = []sabotage{
 	{kind: "failover", keys: "how: handover", from: idleMoment},
 	{kind: "failover", keys: "how: isolate", from: idleMoment},
 	{kind: "failover", keys: "how: isolate", from: idleMoment, leaks: true},
+	{kind: "db-lost-reply", keys: "most: 1s"},
 	{kind: "cut-replication", keys: "nodes: [n2, n3]", from: idleMoment},
 }
 

@@ -1,14 +1,18 @@
 -- counter.sql, for PostgreSQL
 CREATE TABLE counters (id bigint PRIMARY KEY, value bigint NOT NULL DEFAULT 0, version bigint NOT NULL DEFAULT 0);
+CREATE TABLE counter_jobs (counter bigint, job text, stored timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (counter, job));
 -- Create each counter once, and never reuse the id of a deleted one: INSERT INTO counters (id) VALUES (1);
--- Read: SELECT value, version FROM counters WHERE id = 1;  Then write with that version: SELECT save_counter(1, 0, 42);
--- false means that the counter was changed or deleted since your read. Unless you have repeated the call, read again.
+-- Read: SELECT value, version FROM counters WHERE id = 1;  Then write with that version: SELECT save_counter(1, 'order-7', 0, 42);
+-- The id of the job, here 'order-7', must be the same in each retry. Take it from the message or the request.
+-- true means that the job is stored, now or earlier. After an error such as a lost reply, repeat the job with the same id.
+-- false means that the counter was changed or deleted since your read. Read again.
 -- Limits:
--- * After a lost reply to COMMIT, false can also mean that your own write is stored. A retry would apply the change twice.
---   So stop with an error, or insert a unique id of the change in the same transaction, as in chaos advise gift-card.
--- * Compare-and-set protects only this row. An e-mail or a payment needs an idempotency key.
--- * A failover of the database can lose committed writes, and their versions. Use synchronous replication.
-CREATE FUNCTION save_counter(counter bigint, seen bigint, new_value bigint) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN
-  UPDATE counters SET value = new_value, version = version + 1 WHERE id = counter AND version = seen;
-  RETURN FOUND;
+-- * Delete a row of counter_jobs only when no queue or client can repeat its job any more.
+-- * The function protects only this row. An e-mail or a payment needs its own idempotency key.
+-- * A failover of the database can lose committed writes, and the ids of their jobs. Use synchronous replication.
+CREATE FUNCTION save_counter(counter_id bigint, job_id text, seen bigint, new_value bigint) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN
+  UPDATE counters SET value = new_value, version = version + 1
+  WHERE id = counter_id AND version = seen AND NOT EXISTS (SELECT FROM counter_jobs WHERE counter = counter_id AND job = job_id);
+  IF FOUND THEN INSERT INTO counter_jobs VALUES (counter_id, job_id); END IF;
+  RETURN EXISTS (SELECT FROM counter_jobs WHERE counter = counter_id AND job = job_id);
 END $$;

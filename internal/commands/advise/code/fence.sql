@@ -12,7 +12,7 @@ CREATE TABLE fenced (
 -- Then send INCRBY TOKEN_COUNTER_KEY HIGHEST_TOKEN to the master, or to each server of Redlock.
 -- Limits:
 -- * After a lost reply to COMMIT, NULL can also mean that your own write is stored. A retry would apply the change twice.
---   So stop with an error, or insert a unique id of the change in the same transaction, as in chaos advise gift-card.
+--   So stop with an error, or insert a unique id of the change in the same transaction, as in chaos advise counter.
 -- * The fencing token protects only this row. An e-mail or a payment needs an idempotency key.
 -- * A failover of the database can lose committed writes, and their tokens. Use synchronous replication.
 CREATE FUNCTION use_document(doc bigint, token bigint, owner text, op bigint, new_body text DEFAULT NULL)

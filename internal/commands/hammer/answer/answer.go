@@ -48,6 +48,7 @@ func (t table) findings(page string) []document.Block {
 		document.Paragraphs(document.Usual, heading(t.r)),
 		one(t.whatBreaks()),
 		aside(t.footnotes()...),
+		t.databaseTable(),
 		t.pathToPicture(page),
 		t.whyDown(len(t.locks) > 1),
 		t.remarks(page, t.files()),
@@ -70,7 +71,7 @@ func (t table) pathToPicture(page string) []document.Block {
 func (t table) remarks(page string, files []document.Item) []document.Block {
 	reach, _ := t.reach()
 	return slices.Concat(
-		aside(slices.Concat(t.untested(true), t.inconclusive(), notes(t.r))...),
+		aside(slices.Concat(t.untested(true), t.untestedJobs(), t.inconclusive(), notes(t.r))...),
 		t.journal(),
 		one(document.List{Title: "Each cause has a failure file next to the HTML report. To reproduce one, pass it to chaos replay:", Items: files}),
 		one(document.Code{Label: "shrink", Text: t.shrinkCommand(page)}),

@@ -42,6 +42,8 @@ func (t table) grid(corner string, blocks ...[]line) document.Table {
 // idOf returns the ID of the evidence for a cell of a lock, or "".
 func (t table) idOf(lock int, c cell) string {
 	switch {
+	case c.kind != nil && c.row != nil:
+		return fmt.Sprintf("%s-guard-%d", c.kind.Name, slices.Index(t.r.Rows, c.row)+1)
 	case c.kind != nil:
 		return fmt.Sprintf("%s-%d", c.kind.Name, lock+1)
 	case c.row != nil:
@@ -76,12 +78,14 @@ func Cells(r *tally.Result) (all []results.Cell) {
 			})
 		}
 	}
-	return all
+	return append(all, t.databaseTrend()...)
 }
 
 // nameIn returns the name under which Describe has the rate or check of a cell.
 func (c cell) nameIn(series string) string {
 	switch {
+	case c.kind != nil && c.row != nil:
+		return tally.JobCheck(c.row, c.kind)
 	case c.kind != nil:
 		return series + ": " + c.kind.Name
 	case c.row != nil:

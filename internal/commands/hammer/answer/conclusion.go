@@ -93,7 +93,7 @@ func (t table) onLockAlone() string {
 	for _, l := range t.sound() {
 		hasReservations := slices.ContainsFunc(t.r.Kinds(), func(k *catalogue.Fault) bool { return t.r.Reservations(l, k).Any() })
 		switch lost := t.lockTries(l).LockLost(); {
-		case hadTwoHolders(l):
+		case hadTwoHolders(l), t.hitsOnlyDatabase():
 		case len(lost) > 0:
 			sentences = append(sentences, fmt.Sprintf("With %s, a server gave the lock to a second worker after %s. Only lucky timing prevented a violation.", l.Name, nouns(lost)))
 		case hasReservations:
@@ -187,13 +187,13 @@ func (t table) someLocks(names []string) string {
 	return plural.List(names, "and")
 }
 
-// advised returns the rows of the best guard, or nil. It must have met two holders, and must never have been wrong or
+// advised returns the rows of the best guard, or nil. It must have met two holders or a repeated job, and must never have been wrong or
 // stuck. A guard that needs no token comes first, because a server cannot lose what it relies on.
 func (t table) advised() (best []*tally.Row) {
 	for _, g := range t.guards() {
-		rows := lists.Where(rowsLike(g, t.sound()), func(row *tally.Row) bool { return row.TwoHolders > 0 })
+		rows := lists.Where(rowsLike(g, t.sound()), func(row *tally.Row) bool { return row.TwoHolders > 0 || hasKeptJobs(row) })
 		failed := slices.ContainsFunc(rowsLike(g, t.locks), func(row *tally.Row) bool {
-			return row.Wrong != nil || len(row.StuckFences()) > 0 || t.caughtUpByLuck(row)
+			return row.Wrong != nil || len(row.StuckFences()) > 0 || t.caughtUpByLuck(row) || t.harmOf(row) != nil
 		})
 		form := t.r.FormOf(g)
 		isWeak := form.Relies == workload.Tokens && !form.Fence.Reads // it was only lucky
@@ -213,8 +213,14 @@ func (t table) caughtUpByLuck(row *tally.Row) bool {
 
 // onGuards returns the limits of the guard apart if the estimate leaves a terminal no room for them.
 func (t table) onGuards() (words, limits string) {
-	if rows := t.advised(); rows != nil {
-		proof := " With " + t.someLocks(locksIn(rows)) + ", " + t.shortGuardNoun(rows[0]) + " kept the data correct and never blocked the work."
+	rows := t.advised()
+	switch {
+	case rows != nil && hasKeptJobs(rows[0]):
+		return t.onSurvivor(rows), ""
+	case rows == nil && t.onRepeatedJobs() != "":
+		return t.onRepeatedJobs(), ""
+	case rows != nil:
+		proof := " With " + t.someLocks(locksIn(rows)) + ", " + t.shortGuardNoun(rows[0]) + " kept our test " + dataName(t.r) + " correct and never blocked the work."
 		if hasCosts(t.r.Year) && len(rows) == len(t.locks) { // the table says so, and the year needs the room
 			proof = ""
 		}

@@ -33,15 +33,19 @@ type witness struct {
 func (t table) evidence(dir string) []document.Block {
 	all := aside("Each cell of the table links to its section here. w1, w2, … are workers, n1, n2, … servers, and s1, s2, … Sentinels.")
 	isKnown := map[string]bool{}
-	for _, x := range t.wholeLines() {
-		for column, c := range x.Cells {
-			w, id := witness{t, t.locks[column], dir}, t.idOf(column, c)
-			if !isKnown[id] {
-				summary := fmt.Sprintf("%s, %s: %s", w.lock.Name, x.Label, c.Text)
-				all, isKnown[id] = append(all, document.Details{ID: id, Summary: summary, IsFolded: true, Blocks: w.blocksOf(c)}), true
-			}
+	add := func(l *tally.Lock, label string, c cell) {
+		column := slices.IndexFunc(t.locks, func(other *tally.Lock) bool { return other.Name == l.Name })
+		if id := t.idOf(column, c); !isKnown[id] {
+			summary := fmt.Sprintf("%s, %s: %s", l.Name, label, c.Text)
+			all, isKnown[id] = append(all, document.Details{ID: id, Summary: summary, IsFolded: true, Blocks: witness{t, l, dir}.blocksOf(c)}), true
 		}
 	}
+	for _, x := range t.wholeLines() {
+		for column, c := range x.Cells {
+			add(t.locks[column], x.Label, c)
+		}
+	}
+	t.databaseCells(add)
 	return append(all, t.bugs(dir, true)...)
 }
 
@@ -97,6 +101,8 @@ func (w witness) replay(run string) []document.Block {
 
 func (w witness) blocksOf(c cell) []document.Block {
 	switch k := c.kind; {
+	case c.row != nil && k != nil:
+		return w.ofJobs(c.row, k)
 	case c.row != nil:
 		return w.ofGuard(c.row)
 	case k == nil:

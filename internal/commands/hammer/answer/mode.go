@@ -42,6 +42,8 @@ func (t table) mode() mode {
 		return onUsersRedis{t}
 	case t.r.IsRandom():
 		return random{t}
+	case t.hitsOnlyDatabase():
+		return ofDatabase{scripted{t}}
 	}
 	return scripted{t}
 }
@@ -57,7 +59,7 @@ type scripted struct{ table }
 
 func (t scripted) whatRan(workers string) string {
 	where, lease := t.where(), duration.Exact(t.r.Settings.TTL)
-	if t.r.World == scenario.Local && len(t.r.Kinds()) > 0 {
+	if t.r.World == scenario.Local && len(t.r.Settings.Faults)+len(t.r.Kinds()) > 0 {
 		where += ", Toxiproxy"
 	}
 	if all := downAfters(t.r, 0); all != nil { // the line has no room for the lock
@@ -71,7 +73,7 @@ func (t scripted) blocks() (string, [][]line) {
 	if len(t.r.Kinds()) == 0 {
 		always = tally.NoFault
 	}
-	return "", [][]line{append(t.faults(), t.unplanned(always)...), t.service(), t.data(), t.measures()}
+	return "", append([][]line{append(t.faults(), t.unplanned(always)...), t.service(), t.data(), t.measures()}, t.combinedJobs()...)
 }
 
 func (t scripted) trend() []line { return t.wholeLines() }

@@ -28,7 +28,7 @@ func Page(r *tally.Result, dir string) document.Document {
 	bugs := t.bugs(dir, false)
 	pictures := slices.Concat(bugs, t.bestPicture(joined(d.onLock, d.moreOnLock), bugs != nil),
 		panel("panel", yearTitle, t.yearChart(), document.Paragraphs(document.Usual, joined(d.onYear, d.moreOnYear))))
-	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.footnotes()...), one(document.Paragraph{Text: t.onPicture(), Link: porcupineID}))
+	breaks := slices.Concat(one(t.withMachines(t.whatBreaks())), aside(t.footnotes()...), t.databaseTable(), one(document.Paragraph{Text: t.onPicture(), Link: porcupineID}))
 	if !slices.ContainsFunc(t.locks, t.needsOnlySettings) { // otherwise the snippets would push the estimate off the first screen
 		d.failures, d.comebacks = slices.Concat(d.failures, d.comebacks), nil
 	}
@@ -73,6 +73,9 @@ func (t table) title() string {
 	guard := ""
 	if rows := t.advised(); rows != nil {
 		noun := t.shortGuardNoun(rows[0])
+		if t.r.FormOf(rows[0]).Idempotent { // the key alone does not keep two holders apart
+			noun = t.guardNoun(rows[0])
+		}
 		guard = "protect the data with " + noun
 	}
 	status, broken := t.r.Describe().Status(), names(t.locks, hadTwoHolders)

@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/prose"
+	"lockchaos/workloads/workload"
 )
 
 // line is one line of the table. A heading has no cells.
@@ -30,7 +31,7 @@ type cell struct {
 	Notes   []string // the conditions of Text, each a footnote
 	Tone    document.Tone
 	outcome trial.Outcome // of a fault
-	// A cell with evidence has the kind of its tries or incidents, or the row of its guard.
+	// A cell with evidence has the kind of its tries or incidents, or the row of its guard. A cell of jobs has both.
 	kind *catalogue.Fault
 	row  *tally.Row
 }
@@ -158,6 +159,7 @@ func (t table) guardLine(depth int, label string, like *tally.Row, of func(*tall
 func withGuard(row *tally.Row) string {
 	known := map[string]string{
 		"unfenced": "with the lock alone", "fenced": "with a fencing token", "fence": "with a token on writes only", "version": "with compare-and-set",
+		workload.IdempotencyKey: "with an idempotency key",
 	}
 	return cmp.Or(known[row.Label], "with the guard "+row.Label)
 }
@@ -192,7 +194,7 @@ func under(heading line, joint string, lines []line) []line {
 
 func (t table) dataCell(row *tally.Row) cell {
 	tries := tally.Cell(row.Trials)
-	lacksEvidence := row.HasGap() || row.Unseen != nil || row.Error != nil || row.Added == 0 || row.Data != checker.Linearizable || len(tries) > 0 && tries.Worst() == trial.Untested
+	lacksEvidence := row.HasGap() || row.Unseen != nil || row.Error != nil || row.Added == 0 || row.Data != checker.Linearizable && row.Data != checker.NotLinearizable || len(tries) > 0 && tries.Worst() == trial.Untested
 	switch {
 	case t.r.Settings.IsCounter() && row.Lost > 0:
 		return cell{Text: fmt.Sprintf("%d of %d", row.Lost, row.Added), Tone: bad}
@@ -246,6 +248,9 @@ func speedCell(row *tally.Row) cell {
 
 // verdicts has only the answers of Porcupine.
 func (t table) verdicts() []line {
+	if t.hitsOnlyDatabase() { // the evidence of each cell has the answer
+		return nil
+	}
 	all := []line{
 		t.line(1, "the lock: one holder at a time", holdersCell),
 	}

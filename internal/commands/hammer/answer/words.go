@@ -41,6 +41,9 @@ func whatRan(r *tally.Result) string {
 	if !s.IsCounter() {
 		what = "do the workload " + s.Workload
 	}
+	if s.Resource != "" {
+		what += " in PostgreSQL"
+	}
 	return tableOf(r).mode().whatRan(fmt.Sprintf("%d workers %s", s.Workers, what))
 }
 

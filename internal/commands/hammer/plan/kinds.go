@@ -28,8 +28,10 @@ func KindOf(t trial.Trial) *catalogue.Fault {
 
 // HasWatchedRound reports whether a fault with rounds of its own needs a further one to show its outage.
 func HasWatchedRound(k *catalogue.Fault) bool {
-	return k.Alone && !takesTurns(k) && (!k.OfHolder || k.Combines != nil) || k == catalogue.PlannedFailover
+	return k.Alone && !k.OfDatabase && !takesTurns(k) && (!k.OfHolder || k.Combines != nil) || k == catalogue.PlannedFailover
 }
 
 // HasStretchedRound reports whether a fault with rounds of its own looks for a second holder.
-func HasStretchedRound(k *catalogue.Fault) bool { return k.Alone && k != catalogue.CrashWithSettings }
+func HasStretchedRound(k *catalogue.Fault) bool {
+	return k.Alone && !k.OfDatabase && k != catalogue.CrashWithSettings
+}

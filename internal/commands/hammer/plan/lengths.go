@@ -34,7 +34,7 @@ func (f Fault) lasts(k *catalogue.Fault, t Times) time.Duration {
 		hold = 0
 	}
 	switch {
-	case k.Combines != nil:
+	case k.Combines != nil, k.OfDatabase:
 		return 0
 	case k.OfHolder:
 		return size

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -21,6 +22,7 @@ func (f Fault) Specs(number int, t Times, on catalogue.Setup) []faults.Spec {
 		return nil
 	}
 	specs := newScript(f, t, on).write()
+	longest := slices.MaxFunc(specs, func(a, b spec) int { return cmp.Compare(a.For+a.Down, b.For+b.Down) })
 	for i := range specs {
 		s := &specs[i]
 		s.Row, s.Try, s.Watch = f.Kind.Name, number+s.Try, s.Watch || f.IsWatched
@@ -28,6 +30,9 @@ func (f Fault) Specs(number int, t Times, on catalogue.Setup) []faults.Spec {
 		// that it demotes. The fault has had its effect anyway. One without an effect stays unproved.
 		s.Optional = slices.Contains([]string{"partition", "hold", "reset", "delay"}, s.Kind)
 		s.Most = max(s.For, s.Down) + duration(faults.DefaultMost)
+		if s.HitsDatabase() { // the other parts may keep each worker from writing
+			s.Most += longest.For + longest.Down + duration(2*(t.TTL+t.Work+t.Failover))
+		}
 		if s.AwaitPromotion { // it may need a second election
 			s.Most += duration(2 * t.Failover)
 		}
@@ -169,6 +174,11 @@ func (s *script) strike(k *catalogue.Fault) {
 		first.Latency = min(first.Latency, duration(s.t.provableLatency()))
 	}
 	switch {
+	case k.OfDatabase && (s.Kind == k || s.IsWatched && !s.Kind.OfHolder): // after a watched fault, nobody may write any more
+		usual := *s
+		usual.IsWatched = false
+		s.before = append(s.before, from(usual.meetsHold(), parts)...)
+		return
 	case s.leads(k):
 		parts = s.ahead(k, i, parts)
 	case k.OfHolder:

@@ -20,6 +20,8 @@ func parseFaults(names []string) (named []*catalogue.Fault, err error) {
 			return nil, input.BadValue("faults", "%s: versus searches one fault at a time. List them with a comma, or combine them with hammer --faults %[1]s", name)
 		case err != nil:
 			return nil, input.BadValue("faults", "%w", err)
+		case f.OfDatabase:
+			return nil, input.BadValue("faults", "%s: versus compares locks, and this fault does not depend on the lock. Use hammer --faults %[1]s", name)
 		default:
 			named = append(named, f)
 		}

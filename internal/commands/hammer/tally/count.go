@@ -8,12 +8,14 @@ import (
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/workloads/workload"
 )
 
 // Run is one judged run.
 type Run struct {
 	// Scenario names the library, and says whether the faults were random.
 	Scenario *scenario.Scenario
+	Guard    string
 	Verdict  *checker.Verdict
 	Evidence *evidence.Source
 	Dir      string // within the folder of the test
@@ -23,6 +25,7 @@ type Run struct {
 // counter counts one run.
 type counter struct {
 	Run
+	guard    workload.Form
 	progress *trial.Progress
 	counts   *Counts
 }
@@ -31,7 +34,7 @@ type counter struct {
 // the ledger of the resource is true however late it was written.
 func Count(run Run) *Counts {
 	v, p := run.Verdict, run.Verdict.Progress
-	c := &counter{Run: run, progress: p}
+	c := &counter{Run: run, guard: GuardOf(run.Scenario.Workload.Kind, run.Guard), progress: p}
 	if p.DeadServer != "" {
 		return &Counts{Error: c.problem(fmt.Sprintf("the server %s stopped, although chaos had injected no such fault", p.DeadServer))}
 	}
@@ -52,6 +55,7 @@ func Count(run Run) *Counts {
 		n.Outage.Length = p.LongestOutage
 	}
 	c.countFindings()
+	c.countJobs()
 	c.countBugs()
 	c.countViolations()
 	c.countTrials()
@@ -76,19 +80,22 @@ func (c *counter) problem(words string) *Problem {
 }
 
 func (c *counter) countFindings() {
-	n := c.counts
+	n, isClaimed := c.counts, c.isClaimed()
 	for _, f := range c.Verdict.Findings {
 		switch {
+		case checker.OfJob(f.ID) && !isClaimed: // countJobs has it
 		case checker.Damage(f.ID):
 			n.Damage += f.Number()
-			n.Wrong = cmp.Or(n.Wrong, c.problem(f.Words))
+			if isClaimed || !c.guard.Protects() {
+				n.Wrong = cmp.Or(n.Wrong, c.problem(f.Words))
+			}
 		case f.ID == checker.RefusedHolder:
 			n.Rightful += f.Number()
 		case f.ID == checker.TokenRegression && f.Blame == checker.BlameService:
 			n.FallenTokens += f.Number()
 		}
 	}
-	if n.Data == checker.NotLinearizable {
+	if _, k := c.databaseTrial(); n.Data == checker.NotLinearizable && (k == nil || isClaimed) {
 		n.Wrong = cmp.Or(n.Wrong, c.problem("the writes are not linearizable"))
 	}
 }

@@ -73,7 +73,7 @@ func (r *Result) Describe() *results.Result {
 			}
 			d.Checks = append(d.Checks, check)
 		}
-		for _, check := range r.workChecksOf(l) {
+		for _, check := range append(r.workChecksOf(l), r.jobChecksOf(l)...) {
 			d.Checks = append(d.Checks, check)
 			if check.Status == results.Unanswered {
 				d.EndsWith(results.ExitInconclusive)
@@ -138,6 +138,9 @@ func (r *Result) settings() (all []results.Check) {
 	s := r.Settings
 	add("on", r.World)
 	add("workload", s.Workload)
+	if s.Resource != "" {
+		add("resource", s.Resource)
+	}
 	add("workers", s.Workers)
 	add("ttl", s.TTL)
 	add("work", s.LeastWork.String()+"-"+s.MostWork.String())
@@ -382,8 +385,8 @@ func (r *Result) Sums() string {
 			}
 		}
 		if sum.Runs > 0 {
-			sentences = append(sentences, map[bool]string{false: "With the lock alone, ", true: "With a check in the database, "}[guarded]+harm(sum)+stuck+".")
+			sentences = append(sentences, map[bool]string{false: "With the lock alone, ", true: "With a check in our test database, "}[guarded]+harm(sum)+stuck+".")
 		}
 	}
-	return strings.Join(sentences, " ")
+	return strings.Join(append(sentences, lists.NonZero(r.jobSums())...), " ")
 }

@@ -26,7 +26,7 @@ func (r *Result) Locks() (all []*Lock) {
 	return all
 }
 
-// Kinds returns the kinds of fault that were planned, or that took effect on any lock.
+// Kinds returns the kinds of fault that were planned, or that took effect on any lock. It leaves out the DatabaseKinds.
 func (r *Result) Kinds() []*catalogue.Fault {
 	names := slices.Clone(r.Settings.Faults)
 	for _, row := range r.Rows {
@@ -36,7 +36,7 @@ func (r *Result) Kinds() []*catalogue.Fault {
 			}
 		}
 	}
-	return catalogue.InOrder(names)
+	return lists.Where(catalogue.InOrder(names), func(k *catalogue.Fault) bool { return !k.OfDatabase })
 }
 
 // KindsOn returns those of Kinds that apply to a lock.

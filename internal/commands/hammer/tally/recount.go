@@ -19,6 +19,11 @@ func (row *Row) Drop(run *Counts) {
 	for i := range bare.Trials {
 		bare.Trials[i].Run, bare.Trials[i].Exhibit = "", nil
 	}
+	bare.Jobs = nil
+	for kind, x := range run.Jobs {
+		x.Run = ""
+		bare.addJobs(kind, x)
+	}
 	for _, p := range []**Problem{&bare.Wrong, &bare.Stuck, &bare.Gap, &bare.Error} {
 		if *p != nil {
 			*p = &Problem{Words: (*p).Words}

@@ -73,8 +73,10 @@ type Result struct {
 
 // Settings are the user's numbers.
 type Settings struct {
-	Workers   int           `json:"workers"`
-	Workload  string        `json:"workload"`
+	Workers  int    `json:"workers"`
+	Workload string `json:"workload"`
+	// Resource is "postgres", or "" if the data is in Redis.
+	Resource  string        `json:"resource,omitempty"`
 	TTL       time.Duration `json:"ttl"`
 	LeastWork time.Duration `json:"least_work"`
 	MostWork  time.Duration `json:"most_work"`
@@ -248,6 +250,9 @@ type Counts struct {
 	// Trials has the outcomes of the trials. LastTrial is the last one of a single run.
 	Trials    []Trials      `json:"trials,omitempty"`
 	LastTrial NumberedTrial `json:"-"`
+	// Jobs has the result of each kind that hits the database. Damage, Data and Wrong leave out a damaged job if the guard
+	// does not claim that kind, but Data has it for a combination.
+	Jobs map[string]Jobs `json:"jobs,omitempty"`
 	// Examples has the first incidents of each kind, in order.
 	Examples []Incident `json:"examples,omitempty"`
 	// Bugs has the first bug of each name.

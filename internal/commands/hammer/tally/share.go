@@ -14,7 +14,7 @@ import (
 func (x Incident) HasFile() bool { return x.Kind != NoFault.Name && x.Kind != Unexplained.Name }
 
 // Violations returns the kept incidents that can be saved as a failure file, the most telling first: an injected fault
-// caused it, it damaged the data, and Porcupine confirms that two leases were valid.
+// caused it, it damaged the data, and Porcupine confirms that two leases were valid. Damaged jobs come last.
 func (r *Result) Violations() []Incident {
 	all := lists.FlatMap(r.Rows, func(row *Row) []Incident { return row.Examples })
 	all = lists.Where(all, Incident.HasFile)
@@ -24,5 +24,5 @@ func (r *Result) Violations() []Incident {
 		return []int{points[!isUnplanned], points[x.Lost > 0], points[x.Clash != nil], points[x.Clash != nil && x.Clash.IsOfLeases()]}
 	}
 	slices.SortStableFunc(all, func(a, b Incident) int { return slices.Compare(rank(b), rank(a)) })
-	return all
+	return append(all, r.damagedJobs()...)
 }

@@ -37,6 +37,9 @@ func (c *Counts) Add(run *Counts) (keep bool) {
 	for _, t := range run.Trials {
 		keep = c.addTrials(t) || keep
 	}
+	for kind, jobs := range run.Jobs {
+		keep = c.addJobs(kind, jobs) || keep
+	}
 	for _, p := range []struct {
 		first **Problem
 		now   *Problem

@@ -64,7 +64,7 @@ func guardAdvice(t *export.File) string {
 	if !found {
 		return "No guard was shown to protect the data in these runs."
 	}
-	text := "Protect the data with " + guardName(t, g) + ", which kept the data correct"
+	text := "Protect the data with " + guardName(t, g) + ", which kept our test data correct"
 	if anyProtection(t, g, func(p tally.Protection) bool { return p.State == tally.DataOpen || p.State == tally.DataUnproved }) {
 		return text + " in every conclusive run." + remedy.LimitsOf(g.Name)
 	}

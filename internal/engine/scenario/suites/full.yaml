@@ -14,6 +14,7 @@ scenarios:
   - single/pause-after-last-check
   - redlock/pause-after-acquire-fenced
   - single/postgres-pause-after-acquire
+  - single/counter
   # The holder checks its lease, but its write arrives after the lease is over.
   - single/delayed-write
   - single/postgres-delayed-write
@@ -144,6 +145,9 @@ scenarios:
   - single/read-only
   - single/flush-scripts
   - single/postgres-crash
+  # The database fails, and the workers repeat their jobs.
+  - single/db-lost-reply
+  - single/postgres-failover
   - redlock/slow-node
   - redlock/flush-scripts
   # A server without free memory evicts the lock.
