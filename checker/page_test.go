@@ -47,6 +47,7 @@ var examples = map[string]example{
 	"stale-holder":                 {"single/pause-after-acquire", "none"},
 	"stale-write":                  {"single/delayed-write", "none"},
 	"lost-update":                  {"single/pause-after-acquire", "none"},
+	"repeated-job":                 {"single/db-lost-reply", "version"},
 	"long-lease":                   {"single-set-then-expire/crash-between", "none"},
 	"refused-holder":               {"single-mint-before/pause-between", "fence"},
 	"orphan":                       {"single/kill-holder", "none"},
@@ -64,7 +65,7 @@ func TestFindingsPage(t *testing.T) {
 	all = slices.DeleteFunc(all, func(s *scenario.Scenario) bool { return !s.RunsOn(scenario.Simulation) })
 	page, means := findingsHead, descriptions(t)
 	for _, id := range checker.IDs() {
-		ofWorkload := id != checker.LostUpdate && (checker.Damage(id) || checker.Cost(id))
+		ofWorkload := id != checker.LostUpdate && !checker.OfJob(id) && (checker.Damage(id) || checker.Cost(id))
 		if ofWorkload {
 			continue
 		}

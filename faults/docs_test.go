@@ -26,7 +26,7 @@ func TestFaultsPage(t *testing.T) {
 }
 
 func catalogueRows() (rows string) {
-	for _, f := range catalogue.All() {
+	for _, f := range catalogue.WithDatabase() {
 		i := catalogue.Injection{On: catalogue.Setup{Lags: true}, Times: catalogue.Times{TTL: time.Second}}
 		var kinds []string
 		for _, s := range slices.Concat(f.Prelude(i), f.Parts(i)) {

@@ -1,6 +1,7 @@
 package facts
 
 import (
+	"cmp"
 	"slices"
 
 	"lockchaos/internal/history"
@@ -10,7 +11,7 @@ import (
 type Job struct {
 	ID     int64
 	Writes []*Op // in the order of their calls
-	// Stored has the writes whose effect the resource still shows after the run.
+	// Stored has those of Writes that the ledger has accepted.
 	Stored []*Op
 }
 
@@ -51,6 +52,7 @@ func (x *Resource) collectJobs() {
 	for _, e := range x.Accepted {
 		if j := byID[e.Op.Call.Job]; j != nil {
 			j.Stored = append(j.Stored, e.Op)
+			slices.SortFunc(j.Stored, func(a, b *Op) int { return cmp.Compare(a.ID, b.ID) }) // a delayed write may follow its retry
 		}
 	}
 }

@@ -118,7 +118,7 @@ func TestHelpOfHammerIsShortAndLeavesTheFaultsToList(t *testing.T) {
 		t.Errorf("--faults is not on the first screen:\n%s", help)
 	}
 	list := strings.Join(strings.Fields(listFaults(helpWidth)), " ")
-	for _, f := range catalogue.All() {
+	for _, f := range catalogue.WithDatabase() {
 		if !strings.Contains(list, f.Name+" "+f.About) {
 			t.Errorf("list faults does not describe %s", f.Name)
 		}

@@ -35,9 +35,7 @@ import (
 
 // defaults returns the request of a call without flags.
 func defaults() request {
-	o := request{Experiment: experiment.For(experiment.Hammer)}
-	o.Faults.Value = defaultFaults()
-	return o
+	return request{Experiment: experiment.For(experiment.Hammer)}
 }
 
 // given returns a setting of the user, or for zero a setting that the user has left out.

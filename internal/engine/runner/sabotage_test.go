@@ -131,18 +131,22 @@ func (s sabotage) scenario(t *testing.T) *scenario.Scenario {
 	if k.Heals {
 		lasts = ", for: 300ms"
 	}
+	guard := "none"
+	if k.Database {
+		guard = "idempotency-key"
+	}
 	text := fmt.Sprintf(`
 name: sabotage
 lock: %s
 nodes: %s
 hosts: %d
 workload: {kind: counter, rounds: 4, work: 5ms, rest: 50ms}
-guards: [none]
+guards: [%[9]s]
 control: none
-deadline: %s
+deadline: %[4]s
 faults: [{fault: %s, %s, from: %s%s}]
-expect: {none: {outcome: safe}}
-`, lock, nodes, hosts, deadline, s.kind, s.keys, from, lasts)
+expect: {%[9]s: {outcome: safe}}
+`, lock, nodes, hosts, deadline, s.kind, s.keys, from, lasts, guard)
 	sc, err := scenario.Parse([]byte(text), "sabotage.yaml")
 	if err != nil {
 		t.Fatal(err)
