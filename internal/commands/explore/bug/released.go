@@ -23,3 +23,18 @@ func (t *Trigger) UnmarshalJSON(text []byte) error {
 	}
 	return nil
 }
+
+// UsualAdvice is for the searches of older releases, which have saved no advice.
+func (id Identity) UsualAdvice() (usual Advice) {
+	subject, f := split(id.key())
+	for _, t := range toDos {
+		forTaking := t.text == takeIfFree || t.text == cleanUp
+		if t.fact == f && forTaking && takesLock(nil, breach{call: subject}) {
+			return t.advice(subject, false)
+		}
+		if t.fact == f {
+			usual = t.advice(subject, false)
+		}
+	}
+	return usual
+}

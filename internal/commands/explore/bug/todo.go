@@ -205,21 +205,6 @@ func (b Breach) AddsToDo() bool {
 	return b.ToDo != "" && slices.Contains([]fact{comesTooLate, failsWhileFree, goesBack}, f)
 }
 
-// UsualAdvice is for the searches of older releases, which have saved no advice.
-func (id Identity) UsualAdvice() (usual Advice) {
-	subject, f := split(id.key())
-	for _, t := range toDos {
-		forTaking := t.text == takeIfFree || t.text == cleanUp
-		if t.fact == f && forTaking && takesLock(nil, breach{call: subject}) {
-			return t.advice(subject, false)
-		}
-		if t.fact == f {
-			usual = t.advice(subject, false)
-		}
-	}
-	return usual
-}
-
 // Advice is a "To do" that still has its forms for both kinds of server.
 type Advice string
 

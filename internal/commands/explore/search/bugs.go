@@ -50,12 +50,8 @@ func byHarm(a, b Case) int { return a.Harm.Rank() - b.Harm.Rank() }
 func advice(group []Case) (all []bug.Advice) {
 	hasProof := slices.ContainsFunc(group, func(c Case) bool { return c.Test != bug.Unclear })
 	for _, c := range group {
-		switch {
-		case c.Test == bug.Unclear && (hasProof || c.Step == 0):
-		case c.ToDo == nil:
-			all = append(all, c.Identity().UsualAdvice())
-		default:
-			all = append(all, *c.ToDo)
+		if c.Test != bug.Unclear || !hasProof && c.Step != 0 {
+			all = append(all, c.ToDo)
 			all = append(all, c.MoreToDo...)
 		}
 	}

@@ -336,6 +336,6 @@ func (s *search) caseOf(job Job, c cause.Cause, o *Outcome) Case {
 		Finding: c.Finding, Cause: c.Name, Harm: c.Harm, At: c.At, Accepted: s.accepts(c),
 		Bug: c.Bug.Name, Key: c.Bug.Key, Was: c.Bug.Was, Rule: c.Bug.Rule, Facts: c.Bug.Facts, Test: c.Bug.Test,
 		Step: c.Bug.Note, HarmEvent: c.HarmEvent, Trigger: c.Trigger, Unrepeated: job.Used,
-		OwnerUnseen: c.Bug.OwnerUnseen, LikelyKey: c.Bug.LikelyKey, ToDo: &c.Bug.ToDo,
+		OwnerUnseen: c.Bug.OwnerUnseen, LikelyKey: c.Bug.LikelyKey, ToDo: c.Bug.ToDo,
 	}
 }

@@ -94,8 +94,8 @@ type Case struct {
 	OwnerUnseen bool     `json:"owner_unseen,omitempty"`
 	LikelyKey   string   `json:"likely_key,omitempty"`
 	HarmEvent   int64    `json:"harm_event,omitempty"`
-	// ToDo is absent in files of 02f24b42, and empty if the trace does not show the condition of any advice.
-	ToDo *bug.Advice `json:"to_do,omitempty"`
+	// ToDo is empty if the trace does not show the condition of any advice.
+	ToDo bug.Advice `json:"to_do"`
 	// MoreToDo has the advice of all schedules of the cause, if one schedule may show only a part of the fix.
 	MoreToDo []bug.Advice `json:"more_to_do,omitempty"`
 	// Source is the place of the bug in the user's code, see history.Event.
