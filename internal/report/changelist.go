@@ -26,7 +26,7 @@ func (x *Comparison) list(size float64, line string) { x.insert(changeLine{size:
 // fail adds a new failure, and its line.
 func (x *Comparison) fail(size float64, change string, f Failure) {
 	x.Failures = append(x.Failures, f)
-	x.insert(changeLine{sizeOfFailure + size, change + ": " + checkWords(results.Check{Name: f.Name, Words: f.Words}), f.Name})
+	x.insert(changeLine{sizeOfFailure + size, change + ": " + checkWords(results.Check{Name: f.Name, Known: f.Known, Words: f.Words}), f.Name})
 }
 
 // insert puts a change before all smaller ones.

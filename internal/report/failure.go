@@ -18,6 +18,8 @@ type Failure struct {
 	// Part is the title of the part of a suite, or "".
 	Part string `json:"part,omitempty"`
 	Name string `json:"name"`
+	// Known is the entry of the list of known bugs that explains the failure, or nil.
+	Known *results.KnownBug `json:"known,omitempty"`
 	// Words says what happened, with the values before and after. Details has the trigger, the source line and the
 	// fix, as far as they are known.
 	Words   string   `json:"words,omitempty"`
@@ -39,6 +41,9 @@ type Failure struct {
 	IsRare bool `json:"rare,omitempty"`
 }
 
+// Title names the failure for a reader.
+func (f Failure) Title() string { return f.Known.Title(f.Name) }
+
 func (c *Change) name() string { return fmt.Sprintf("%s × %s, %s", c.System, c.Guard, c.Column) }
 
 func (c *Change) words() string { return c.B.Story() + ". Before: " + c.A.Story() }
@@ -59,7 +64,7 @@ func (c *Change) failure() Failure {
 
 // failureOf returns the failure for a check of r.
 func failureOf(r *results.Result, c results.Check) Failure {
-	f := Failure{Name: c.Name, Words: clean.Line(c.Words, maxWords), Details: checkDetails(r, c)}
+	f := Failure{Name: c.Name, Known: c.Known, Words: clean.Line(c.Words, maxWords), Details: checkDetails(r, c)}
 	if c.Run != "" {
 		f.Dir, f.Incident = filepath.Join(r.Dir, c.Run), c.Incident
 	}
@@ -75,6 +80,8 @@ func checkDetails(r *results.Result, c results.Check) []string {
 	case i >= 0:
 		b := r.Bugs[i]
 		return append([]string{clean.Line(b.Summary+codeOf(b), maxWords)}, bugLines(&b)[1:]...)
+	case c.Known != nil && c.Known.Remedy != "":
+		return []string{"To do: " + clean.Line(c.Known.Remedy, maxWords)}
 	case c.Explore != "":
 		return []string{"To find its source line and its fix, run " + clean.Line(c.Explore, maxWords)}
 	}

@@ -44,6 +44,9 @@ func incompleteCase(class, why string) junitCase {
 func checkCase(class string, r *results.Result, c results.Check) junitCase {
 	one := junitCase{Class: class, Name: clean.Line(c.Name, maxWords), Time: "0.000"}
 	trouble := &junitTrouble{Type: string(c.Status), Message: clean.Line(c.Words, maxWords)}
+	if c.Known != nil { // a CI service follows a test by its name, so that stays
+		trouble.Message = clean.Line(c.Known.Name+": "+c.Words, maxWords)
+	}
 	if replay := ReplayCommand(r, c); replay != "" {
 		trouble.Text = "repeat: " + clean.Line(replay, maxWords)
 	}

@@ -66,7 +66,7 @@ func ReplayCommand(r *results.Result, c results.Check) string {
 }
 
 func checkWords(c results.Check) string {
-	return clean.Line(strings.TrimSuffix(c.Name+": "+c.Words, ": "), maxWords)
+	return clean.Line(strings.TrimSuffix(c.Title()+": "+c.Words, ": "), maxWords)
 }
 
 // Tone returns the colour of a status.

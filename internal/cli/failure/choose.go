@@ -135,7 +135,7 @@ func failedChecks(result *results.Result, dirs []string) map[string]string {
 	for _, part := range result.Leaves() {
 		for _, c := range part.ByBug() {
 			if dir := filepath.Join(part.Dir, c.Run); c.Status == results.Failed && slices.Contains(dirs, dir) {
-				stories[dir] = cmp.Or(stories[dir], c.Name+": "+c.Words)
+				stories[dir] = cmp.Or(stories[dir], c.Title()+": "+c.Words)
 			}
 		}
 	}

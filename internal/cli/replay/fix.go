@@ -206,7 +206,7 @@ func (x *fix) ofFinding() error {
 		return exit.Usage(errors.New("the saved run has no finding, so it cannot check another lock: use chaos run --lock"))
 	}
 	s := x.saved.original
-	x.name, x.isBug = bug.Kind(), bug.LibraryFault()
+	x.name, x.isBug = x.known.Title(bug.Kind()), bug.LibraryFault()
 	if x.isBug {
 		x.finding = bug.ID
 	}
@@ -231,7 +231,7 @@ func (x *fix) ofIncident() error {
 	if err != nil {
 		return exit.Harness(err)
 	}
-	x.name, x.isBug = clean.Text(about.Kind), slices.Contains(was.Bugs, about.Kind)
+	x.name, x.isBug = x.known.Title(clean.Text(about.Kind)), slices.Contains(was.Bugs, about.Kind)
 	if x.isBug {
 		x.finding = was.FindingOf(about.Kind)
 	}

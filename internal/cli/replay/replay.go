@@ -27,10 +27,13 @@ type Replay struct {
 	RanStranger bool            // the host of that file was started
 	// PrepareControl gets the saved lock ready beside Lock. It is nil in the simulation.
 	PrepareControl func() error
+
+	known *results.KnownBug // of the saved run; may be nil
 }
 
 // Again runs a saved scenario with do, and says what has changed.
 func (r *Replay) Again(ctx context.Context, saved *Saved, do func(runner.Run, io.Writer) error) error {
+	r.nameKnownBug(saved.knownBug())
 	if r.Lock != "" {
 		return r.recheck(ctx, saved, do)
 	}

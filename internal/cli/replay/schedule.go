@@ -49,6 +49,7 @@ func SavedSchedule(dir string) *results.Saved {
 // Schedule prints how a saved schedule runs now.
 func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 	r.NameLibrary(run.Manifest)
+	r.nameKnownBug(explore.KnownBugOf(run))
 	progress := show.Progress(r.Out)
 	o := explore.Options{Lock: r.Lock, Place: hostcmd.Place(ctx), Progress: progress}
 	o.CheckHost = func(command []string) error { return r.Prepare(ctx, command, run.Manifest.HostFolder(run.Dir)) }
@@ -66,7 +67,7 @@ func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 		if err := r.judgeFix(was, is, now, run); err != nil {
 			return err
 		}
-		return r.seek(ctx, run, was)
+		return r.seek(ctx, run, r.known.Title(was))
 	case was != is:
 		fmt.Fprintf(r.Out, "the saved run showed %s, this one shows %s\n", was, is)
 		return exit.Quietly(results.ExitUnexpected)
@@ -74,7 +75,7 @@ func (r *Replay) Schedule(ctx context.Context, run *results.Saved) error {
 		fmt.Fprintln(r.Out, "the outcome is the same as in the saved run: no bug")
 		return nil
 	}
-	fmt.Fprintf(r.Out, "the outcome is the same as in the saved run: the bug %s\n", cmp.Or(now.Name, is))
+	fmt.Fprintf(r.Out, "the outcome is the same as in the saved run: the bug %s\n", r.known.Title(cmp.Or(now.Name, is)))
 	return nil
 }
 
@@ -93,13 +94,13 @@ func (r *Replay) namesOf(saved *results.Search, now *explore.Replayed) (was, is 
 func (r *Replay) judgeFix(was, is string, now *explore.Replayed, saved *results.Saved) error {
 	switch {
 	case was == is:
-		return r.stillThere(was)
+		return r.stillThere(r.known.Title(was))
 	case now.Near == 0:
-		return r.stillThere(was + ", now under the name " + is)
+		return r.stillThere(r.known.Title(was) + ", now under the name " + is)
 	case now.Bug != nil && now.Bug.ID == explore.FindingOf(saved.Manifest.Search):
 		return r.sameFinding(now)
 	case isNew(now.Bug, saved.Verdict):
-		return r.replaced(was, is)
+		return r.replaced(r.known.Title(was), is)
 	}
 	if now.Others != nil {
 		fmt.Fprintf(r.Out, "Similar test cases show other bugs: %s.\n", strings.Join(now.Others, ", "))

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -9,23 +10,39 @@ import (
 
 	"lockchaos/internal/commands/explore/cause"
 	"lockchaos/internal/commands/explore/search"
+	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/libraries/knownbug"
 	"lockchaos/internal/engine/lockspec"
+	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/gate"
 )
 
 // lookUp marks the bugs that the record has.
 func lookUp(found *search.Report) {
-	s := found.Subject
-	lock := scenario.Lock{System: s.System, Command: s.Command, Layout: scenario.Layout(strconv.Itoa(s.Nodes))}
-	lock.Breaker = s.Options["breaker"] == true
+	lock := lockOf(found.Subject)
 	for i := range found.Cases {
 		if c := &found.Cases[i]; c.Bug != "" {
 			c.Known, c.Newer = knownbug.Find(knownbug.Sighting{Lock: lock, Step: c.Bug}), versionWithout(lock, c.Bug)
 		}
 	}
+}
+
+// KnownBugOf returns today's entry for the bug of a saved test case, or nil.
+func KnownBugOf(run *results.Saved) *results.KnownBug {
+	subject, _, err := search.ScheduleOf(run)
+	saved := savedBugOf(run.Manifest.Search)
+	if err != nil || saved.cause == "" {
+		return nil
+	}
+	return knownbug.Find(knownbug.Sighting{Lock: lockOf(subject), Step: cmp.Or(saved.step, saved.cause)})
+}
+
+func lockOf(s stepping.Subject) scenario.Lock {
+	lock := scenario.Lock{System: s.System, Command: s.Command, Layout: scenario.Layout(strconv.Itoa(s.Nodes))}
+	lock.Breaker = s.Options["breaker"] == true
+	return lock
 }
 
 // versionWithout returns the newest version that we ran, if it is newer and the record has no such bug for it.

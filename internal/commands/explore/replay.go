@@ -46,7 +46,7 @@ type Replayed struct {
 // The lock may have changed. It uses Lock, Progress and Place of the options. If the
 // saved bug does not show on o.Lock, or if the commands have changed, it searches near the schedule.
 func Replay(ctx context.Context, run *results.Saved, o Options) (*Replayed, error) {
-	saved := savedBug{run.Manifest.Search}
+	saved := savedBugOf(run.Manifest.Search)
 	subject, job, err := scheduleOn(run, o.Lock)
 	if err != nil {
 		return nil, &process.SettingError{Err: err}
@@ -57,7 +57,7 @@ func Replay(ctx context.Context, run *results.Saved, o Options) (*Replayed, erro
 		return nil, err
 	}
 	defer site.close()
-	runs, mayHide := 1, saved.Finding != "" && isUsersHost(subject)
+	runs, mayHide := 1, saved.finding != "" && isUsersHost(subject)
 	outcome, err := site.repeat(ctx, &plan, job)
 	for ; err == nil && mayHide && runs < search.Chances && showsNothing(outcome); runs++ {
 		outcome, err = site.repeat(ctx, &plan, job)
@@ -72,8 +72,8 @@ func Replay(ctx context.Context, run *results.Saved, o Options) (*Replayed, erro
 	if err := r.show(outcome.History, saved, outcome.Faults); err != nil {
 		return nil, err
 	}
-	stillFails := r.Doubt == "" && r.Bug != nil && saved.resembles(r)
-	if saved.Finding == "" || stillFails || o.Lock == "" && !r.Diverged {
+	stillFails := r.Doubt == "" && r.Bug != nil && saved.isShownBy(r)
+	if saved.finding == "" || stillFails || o.Lock == "" && !r.Diverged {
 		return r, nil
 	}
 	plan.Progress = o.follow(true)
@@ -115,25 +115,31 @@ func (s *site) repeat(ctx context.Context, plan *search.Search, job search.Job) 
 	return s.repeat(ctx, plan, job)
 }
 
-// savedBug is the bug for which a run was saved.
-type savedBug struct{ *results.Search }
+// savedBug has the names of a bug, from the most general to the most exact. A comparison takes the most exact one that
+// is set. A bug that no search has found has only its finding.
+type savedBug struct{ finding, cause, step string }
+
+func savedBugOf(s *results.Search) savedBug {
+	c := cmp.Or(s.Cause, new(results.Cause))
+	return savedBug{s.Finding, c.Name, c.Bug}
+}
 
 func (b savedBug) is(c cause.Cause) bool {
 	switch {
-	case b.Cause == nil:
-		return c.Finding == b.Finding
-	case b.Cause.Bug == "":
-		return c.Name == b.Cause.Name
+	case b.step != "":
+		return c.Bug.AnswersTo(b.step)
+	case b.cause != "":
+		return c.Name == b.cause
 	}
-	return c.Bug.AnswersTo(b.Cause.Bug)
+	return c.Finding == b.finding
 }
 
-// resembles reports whether a replay shows the saved bug. Older files know no wrong step, so the finding must do.
-func (b savedBug) resembles(r *Replayed) bool {
-	if b.Cause != nil && b.Cause.Bug != "" {
-		return r.Name == b.Cause.Bug
+// isShownBy reports whether a replay shows the bug.
+func (b savedBug) isShownBy(r *Replayed) bool {
+	if b.step != "" {
+		return r.Name == b.step
 	}
-	return r.Bug.Kind() == b.Finding
+	return r.Bug.Kind() == b.finding
 }
 
 // show sets the history, and the cause that is most like the saved one.
@@ -146,19 +152,19 @@ func (r *Replayed) show(text []byte, saved savedBug, causes []cause.Cause) (err 
 	if err != nil || causes == nil {
 		return err
 	}
-	i := slices.IndexFunc(causes, func(c cause.Cause) bool { return saved.is(c) && saved.Cause != nil && c.Name == saved.Cause.Name })
+	i := slices.IndexFunc(causes, func(c cause.Cause) bool { return saved.is(c) && c.Name == saved.cause })
 	if i < 0 {
 		i = slices.IndexFunc(causes, saved.is)
 	}
 	if i < 0 {
-		i = slices.IndexFunc(causes, func(c cause.Cause) bool { return c.Finding == saved.Finding })
+		i = slices.IndexFunc(causes, func(c cause.Cause) bool { return c.Finding == saved.finding })
 	}
 	found := causes[max(0, i)]
 	r.Bug, r.Cause, r.Name = nil, found.Name, found.Bug.Name
-	if saved.Cause == nil {
+	if saved.cause == "" {
 		r.Cause = found.Finding
-	} else if found.Bug.AnswersTo(saved.Cause.Bug) {
-		r.Name = saved.Cause.Bug
+	} else if found.Bug.AnswersTo(saved.step) {
+		r.Name = saved.step
 	}
 	for _, f := range v.LibraryFaults() {
 		if r.Bug == nil && f.Kind() == found.Finding && f.At == found.At {
@@ -180,7 +186,7 @@ func causeOf(c search.Case) cause.Cause {
 // addSameFinding shows the saved finding, if only another bug leads to it near the saved schedule.
 func (r *Replayed) addSameFinding(near *search.Report, saved savedBug) error {
 	faults := near.Faults()
-	i := slices.IndexFunc(faults, func(c search.Case) bool { return search.FindingID(c.Finding) == FindingOf(saved.Search) })
+	i := slices.IndexFunc(faults, func(c search.Case) bool { return search.FindingID(c.Finding) == search.FindingID(saved.finding) })
 	if i < 0 || slices.ContainsFunc(faults, func(c search.Case) bool { return saved.is(causeOf(c)) }) {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 func TestDivergedIsGoneOnlyAfterAWholeSearch(t *testing.T) {
-	saved := savedBug{&results.Search{Finding: "orphan", Cause: &results.Cause{Name: "orphan-in-release"}}}
+	saved := savedBug{finding: "orphan", cause: "orphan-in-release"}
 	one, other := results.Level{Ran: 1}, []search.Case{{Finding: "orphan", Cause: "orphan-in-acquire", Bug: "acquire-runs-twice"}}
 	for doubt, near := range map[string]*search.Report{
 		"":                          {Levels: []results.Level{one, {Ran: 5}}},
@@ -35,7 +35,7 @@ func TestASearchForAFindingMustFinish(t *testing.T) {
 		"did not run":    {Levels: []results.Level{one, {Ran: 4, NotRun: 1}}},
 	} {
 		var s Sought
-		err := s.add(found, savedBug{&results.Search{Finding: "orphan"}})
+		err := s.add(found, savedBug{finding: "orphan"})
 		if err != nil || !strings.Contains(s.Doubt, doubt) || (s.Doubt == "") != (doubt == "") {
 			t.Errorf("expected %q, got %q, %v", doubt, s.Doubt, err)
 		}

@@ -24,7 +24,7 @@ func Seek(ctx context.Context, run *results.Saved, o Options) (*Sought, error) {
 	if err != nil {
 		return nil, err
 	}
-	return o.seek(ctx, subject, run.Manifest.Search)
+	return o.seek(ctx, subject, savedBugOf(run.Manifest.Search))
 }
 
 // SeekFinding is like Seek for a finding that no search has saved. The options describe the servers and the settings.
@@ -33,10 +33,10 @@ func SeekFinding(ctx context.Context, finding string, o Options) (*Sought, error
 	if err != nil {
 		return nil, err
 	}
-	return o.seek(ctx, plan.Subject, &results.Search{Finding: finding})
+	return o.seek(ctx, plan.Subject, savedBug{finding: finding})
 }
 
-func (o Options) seek(ctx context.Context, subject stepping.Subject, saved *results.Search) (*Sought, error) {
+func (o Options) seek(ctx context.Context, subject stepping.Subject, saved savedBug) (*Sought, error) {
 	site, err := o.open(ctx, subject)
 	if err != nil {
 		return nil, err
@@ -51,12 +51,12 @@ func (o Options) seek(ctx context.Context, subject stepping.Subject, saved *resu
 		return nil, err
 	}
 	plan.Progress = o.follow(false)
-	found, err := plan.Seek(ctx, saved.Finding)
+	found, err := plan.Seek(ctx, saved.finding)
 	if err != nil {
 		return nil, err
 	}
 	s := &Sought{Replayed: Replayed{RealTime: noClock}}
-	return s, s.add(found, savedBug{saved})
+	return s, s.add(found, saved)
 }
 
 func (s *Sought) add(found *search.Report, saved savedBug) error {

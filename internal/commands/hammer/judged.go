@@ -77,6 +77,18 @@ func (r *Round) Find(kind string) *results.Incident {
 	return nil
 }
 
+// KnownBug returns the known bug behind a kind of incident, or behind any incident if kind is "". It may be nil.
+func (r *Round) KnownBug(kind string) *results.KnownBug {
+	x := r.counts.Example(kind)
+	for _, m := range r.counts.Bugs {
+		causedIncident := x != nil && m.From <= x.Until && x.At <= m.To
+		if m.Known != "" && (kind == "" || kind == m.Name || causedIncident) {
+			return m.KnownBug()
+		}
+	}
+	return nil
+}
+
 // FindingOf returns the ID of the finding behind one of Bugs, or "".
 func (r *Round) FindingOf(bug string) string {
 	findings := r.run.Verdict.Findings

@@ -188,6 +188,9 @@ func (p *Plan) emptyResult() *tally.Result {
 		if l.Theirs != nil {
 			r.RedisSettings = append(r.RedisSettings, l.SettingsTaken()...)
 		}
+		if l.Spec.Version != "" {
+			r.Libraries = lists.AppendNew(r.Libraries, l.Spec.Release())
+		}
 	}
 	return r
 }

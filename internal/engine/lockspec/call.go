@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"strings"
 
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/program"
 )
 
@@ -22,7 +23,7 @@ func inCall(call program.Call) (listed []string) {
 func Releases(call program.Call) (all []string) {
 	for _, text := range inCall(call) {
 		if s, _ := Parse(text); s.Version != "" {
-			all = append(all, s.Release())
+			all = lists.AppendNew(all, s.Release())
 		}
 	}
 	return all

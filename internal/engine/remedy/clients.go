@@ -46,6 +46,3 @@ func LimitsOf(guard string) string {
 	}
 	return " Compare-and-set does not cover a retry after a lost reply, a side effect such as an e-mail, or a database failover."
 }
-
-// Redsync is the advice for redsync, wherever a run shows one of its weaknesses.
-const Redsync = "Our redsync wrapper in docs/clients.md fixes that, at a price."

@@ -130,6 +130,8 @@ type Check struct {
 	Bug string `json:"bug,omitempty"`
 	// Incident names the failure, if its run has several. See Manifest.Incident.
 	Incident string `json:"incident,omitempty"`
+	// Known is the entry of the list of known bugs that explains the failure, or nil.
+	Known *KnownBug `json:"known,omitempty"`
 	// Tested describes the lock and its settings in a check of versus. It serves like Result.Libraries.
 	Tested string `json:"-"`
 	// Brief names a failure in a few words, for its Cell.
@@ -140,6 +142,9 @@ type Check struct {
 	Seen, Runs int    `json:"-"`
 	Explore    string `json:"-"`
 }
+
+// Title names the check for a reader.
+func (c Check) Title() string { return c.Known.Title(c.Name) }
 
 // Cell is one cell of the table of a hammer. Tone is its class on a page.
 type Cell struct {

@@ -110,19 +110,23 @@ func (k *KnownBug) Title(failure string) string {
 	return k.Name + " (" + failure + ")"
 }
 
-// Label returns the name of the entry, and says whether it is a documented limit or has a condition.
+// Label returns the name of the entry, with its Remarks.
 func (k *KnownBug) Label() string {
-	var remarks []string
+	if remarks := k.Remarks(); remarks != nil {
+		return k.Name + " (" + strings.Join(remarks, "; ") + ")"
+	}
+	return k.Name
+}
+
+// Remarks says whether the entry is a documented limit, and names its condition.
+func (k *KnownBug) Remarks() (all []string) {
 	if k.IsLimit() {
-		remarks = append(remarks, "a documented limit")
+		all = append(all, "a documented limit")
 	}
 	if k.Condition != "" {
-		remarks = append(remarks, "only if "+k.Condition)
+		all = append(all, "only if "+k.Condition)
 	}
-	if remarks == nil {
-		return k.Name
-	}
-	return k.Name + " (" + strings.Join(remarks, "; ") + ")"
+	return all
 }
 
 // Level counts the schedules with one number of deviations.

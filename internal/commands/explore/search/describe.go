@@ -27,7 +27,7 @@ func (r *Report) Describe() *results.Result {
 	}
 	d.Bugs = r.Bugs()
 	for _, c := range r.Faults() {
-		check := results.Check{Name: c.name(), Bug: c.Bug, Status: results.Failed, Words: string(c.Harm), Run: filepath.ToSlash(r.key(c).Path())}
+		check := results.Check{Name: c.name(), Bug: c.Bug, Known: c.Known, Status: results.Failed, Words: string(c.Harm), Run: filepath.ToSlash(r.key(c).Path())}
 		if c.Accepted {
 			check.Status = results.Known
 		}
@@ -35,7 +35,7 @@ func (r *Report) Describe() *results.Result {
 			check.Words += ", in " + counted(c.Count, "test case")
 		}
 		if c.Known != nil {
-			check.Words = "known as " + c.Known.Label() + ": " + check.Words
+			check.Words = strings.Join(append([]string{check.Words}, c.Known.Remarks()...), "; ")
 		}
 		d.Checks = append(d.Checks, check)
 	}

@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/libraries/knownbug"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/lists"
 )
@@ -108,13 +109,19 @@ func (t table) conditionsOf(l *tally.Lock, k *catalogue.Fault, tries tally.Cell)
 		all = append(all, fmt.Sprintf("Violated only if the holder has the lock on just %s of the %s servers.", inWords(l.Voters/2+1), inWords(l.Voters)))
 	case k.NeedsBareMajority():
 		all = append(all, "Seen only if a minority of the servers was unreachable just before.")
-	case l.Wait == tally.ForEachServer && (k.Silences && tries[0].Outcome == trial.Down || broke && k == catalogue.LateCommand):
-		all = append(all, stockRedsync)
+	case k == catalogue.LateCommand && slices.ContainsFunc(l.Bugs(), func(m tally.Bug) bool { return isInFootnote(l, m) }):
+		all = append(all, "Known bug "+knownbug.LateRelease+". WithTries(1) fixes it: see docs/bugs.md.")
+	case l.Wait == tally.ForEachServer && k.Silences && tries[0].Outcome == trial.Down:
+		all = append(all, "With stock redsync. Our redsync wrapper fixes it: see docs/clients.md.")
 	}
 	return all
 }
 
-const stockRedsync = "With stock redsync. Our redsync wrapper fixes it: see docs/clients.md."
+// isInFootnote reports whether the cell of a late command names a bug and its fix, so that it needs no paragraph.
+func isInFootnote(l *tally.Lock, m tally.Bug) bool {
+	known := m.KnownBug()
+	return m.IsStock && known != nil && known.Name == knownbug.LateRelease && l.Cell(catalogue.LateCommand).Worst() == trial.Broke
+}
 
 func inWords(servers int) string {
 	if words := strings.Fields("no one two three four five six seven"); servers < len(words) {
@@ -142,7 +149,7 @@ func footnotesOf(blocks ...[]line) (all footnotes) {
 
 // marks returns the signs of some conditions. If a table has more conditions than signs, they are numbers.
 func (all footnotes) marks(conditions ...string) (text string) {
-	signs := []string{"*", "†", "‡", "§", "¶"}
+	signs := []string{"*", "†", "‡", "§", "¶", "‖"}
 	for _, c := range conditions {
 		if i := slices.Index(all, c); len(all) <= len(signs) {
 			text += signs[i]

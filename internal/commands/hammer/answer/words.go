@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +10,6 @@ import (
 	"lockchaos/checker"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
-	remedies "lockchaos/internal/engine/remedy"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history/lockkey"
 	"lockchaos/internal/text/duration"
@@ -113,7 +113,7 @@ func problems(r *tally.Result) (all, accepted []string) {
 	for _, l := range r.Locks() {
 		for _, m := range l.Bugs() {
 			switch {
-			case m.IsStock && slices.Contains(tableOf(r).faultCell(l, catalogue.LateCommand).Notes, stockRedsync):
+			case isInFootnote(l, m):
 			case m.IsStock && m.Name == checker.Orphan:
 				accepted = append(accepted, fmt.Sprintf("%s has the known bug %s, which does not fail the test: %s. %s", l.Name, m.Title(), m.Words, fixOfKnown(m)))
 			case m.IsStock:
@@ -166,13 +166,11 @@ func problems(r *tally.Result) (all, accepted []string) {
 
 // fixOfKnown says what to do about a known bug.
 func fixOfKnown(m tally.Bug) string {
-	switch {
-	case !m.IsOfBuiltIn():
-		return joined(m.Remedy, "See docs/bugs.md.")
-	case m.IsStock:
-		return remedies.Redsync
+	fix := joined(cmp.Or(m.KnownBug(), new(results.KnownBug)).Remedy, "See docs/bugs.md.")
+	if m.IsOfBuiltIn() && !m.IsStock {
+		return "Your shorter waits make it more likely. " + fix
 	}
-	return "Your shorter waits make it more likely. " + remedies.Redsync
+	return fix
 }
 
 // notes lists what else a reader must know to read the table.

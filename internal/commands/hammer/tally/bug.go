@@ -34,12 +34,15 @@ type Bug struct {
 	Exhibit *evidence.Exhibit `json:"exhibit,omitempty"`
 }
 
-// KnownName returns the name of the known bug as LIBRARY/BUG, or "".
-func (m Bug) KnownName() string {
-	if m.IsOfBuiltIn() {
-		return knownbug.LateRelease
+// KnownBug returns the entry of the list of known bugs, with its fix, or nil.
+func (m Bug) KnownBug() *results.KnownBug {
+	switch {
+	case m.Known == "":
+		return nil
+	case m.IsOfBuiltIn():
+		return knownbug.OfBuiltIn()
 	}
-	return m.Known
+	return &results.KnownBug{Name: m.Known, Remedy: m.Remedy}
 }
 
 // IsOfBuiltIn reports whether the bug is the known one of redsync in a built-in lock.
@@ -49,9 +52,7 @@ func (m Bug) IsOfBuiltIn() bool { return m.Known == lateRelease }
 const lateRelease = "late-release"
 
 // Title names the bug for a reader. It leads with the known bug, if there is one.
-func (m Bug) Title() string {
-	return (&results.KnownBug{Name: m.KnownName()}).Title(m.Name)
-}
+func (m Bug) Title() string { return m.KnownBug().Title(m.Name) }
 
 // Accepts reports whether the user has accepted a bug, by its name or by its finding. A known bug of a library with
 // its default settings needs no such entry.

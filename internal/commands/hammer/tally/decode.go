@@ -21,8 +21,10 @@ import (
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/deployment"
+	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/sys/concurrent"
+	"lockchaos/internal/text/program"
 )
 
 // This file reads a saved result, and upgrades that of an earlier release to today's types. No other code knows its age.
@@ -71,6 +73,9 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 	}
 	for _, row := range r.Rows {
 		r.upgradeSetup(row)
+	}
+	if r.Libraries == nil { // up to 0.12.0, only the command had them
+		r.Libraries = lockspec.Releases(program.ParseCall(r.Command))
 	}
 	r.renewAdvice()
 	return nil

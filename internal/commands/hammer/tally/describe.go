@@ -9,11 +9,9 @@ import (
 
 	"lockchaos/checker/trial"
 	"lockchaos/internal/engine/catalogue"
-	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/lists"
-	"lockchaos/internal/text/program"
 )
 
 // Failure returns the problem of a row that decides the exit code, and that code. An unguarded row may lose updates.
@@ -44,7 +42,7 @@ func (row *Row) Failure() (*Problem, int) {
 func (r *Result) Describe() *results.Result {
 	d := &results.Result{Kind: results.KindHammer, World: r.World, Shard: r.Shard, Started: r.Started, Complete: true, Page: Page, Cells: r.settings()}
 	d.Settings = map[string][]string{}
-	d.Method, d.Libraries = r.Method, lockspec.Releases(program.ParseCall(r.Command))
+	d.Method, d.Libraries = r.Method, r.Libraries
 	for _, row := range r.Rows {
 		check, code := r.checkOf(row)
 		d.Checks = append(d.Checks, check)
@@ -62,10 +60,7 @@ func (r *Result) Describe() *results.Result {
 		for _, m := range l.Bugs() {
 			check := results.Check{Lock: l.Series, Name: l.Series + ": " + m.Name, Status: results.Known, Words: m.Words, Run: m.Run, Incident: m.Name}
 			check.Run = cmp.Or(l.Evidence(m.Name).Run, m.Run)
-			check.Seen, check.Explore = m.Runs, l.Explore
-			if m.Known != "" {
-				check.Words = "known as " + m.KnownName() + ": " + m.Words
-			}
+			check.Seen, check.Explore, check.Known = m.Runs, l.Explore, m.KnownBug()
 			check.Runs = lists.Sum(l.Rows, func(row *Row) int { return row.Runs })
 			if !r.Accepts(m) {
 				check.Status, d.ExitCode = results.Failed, results.ExitUnexpected

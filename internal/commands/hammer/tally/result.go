@@ -48,6 +48,8 @@ type Result struct {
 	SkippedLocks []string `json:"skipped_locks,omitempty"`
 	// RedisSettings says which settings of a user's Redis the runs had.
 	RedisSettings []string `json:"redis_settings,omitempty"`
+	// Libraries has NAME@VERSION for each library to which the user has given a version.
+	Libraries []string `json:"libraries,omitempty"`
 	// Accept has the names of the bugs that do not fail the call.
 	Accept []string `json:"accept,omitempty"`
 	// Unfinished says why the call ended early.

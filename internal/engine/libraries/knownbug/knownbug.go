@@ -2,6 +2,7 @@
 package knownbug
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"lockchaos/internal/engine/libraries/bugs"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/lists"
 )
 
 // Sighting is a failure of a lock. It has either a Step or a Finding.
@@ -37,16 +39,24 @@ func Find(s Sighting) *results.KnownBug {
 	if i < 0 {
 		return nil
 	}
-	b := candidates[i]
+	if library, _ := libraries.OfCommand(l.Command); library != nil {
+		return entry(candidates[i], library.Version())
+	}
+	return entry(candidates[i], "")
+}
+
+// OfBuiltIn returns the entry LateRelease, as Find does for a built-in lock.
+func OfBuiltIn() *results.KnownBug {
+	return entry(lists.Find(bugs.All(), func(b *bugs.Bug) bool { return b.FullName() == LateRelease }), "")
+}
+
+// entry has the remedy for a version, or else for the version on which we saw the bug.
+func entry(b *bugs.Bug, version string) *results.KnownBug {
 	known := &results.KnownBug{Name: b.FullName(), Summary: b.Summary, Kind: b.Kind, Condition: b.Condition, Option: b.Option}
 	if len(b.References) > 0 {
 		known.Address = b.References[0].URL
 	}
-	version := b.Affected[0].Versions[0]
-	if library, _ := libraries.OfCommand(l.Command); library != nil {
-		version = library.Version()
-	}
-	known.Remedy = b.Remedy(version)
+	known.Remedy = b.Remedy(cmp.Or(version, b.Affected[0].Versions[0]))
 	return known
 }
 
