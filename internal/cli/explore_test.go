@@ -91,7 +91,7 @@ func TestExploreWrongCalls(t *testing.T) {
 	for says, args := range map[string][]string{
 		"independent Redis nodes":      {"etcd"},
 		"expected 1 to 5":              {"sh -c true", "--nodes", "6"},
-		"redlock uses 5 nodes":         {"redlock", "--nodes", "4"},
+		"needs at least 3 nodes":       {"redlock", "--nodes", "2"},
 		"did you mean contention?":     {"single", "--only", "contension"},
 		"no such file":                 {"single", "--accept", "missing.txt"},
 		"single uses 1 node":           {"single", "--nodes", "3"},

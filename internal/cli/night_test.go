@@ -223,6 +223,8 @@ func TestWrongPartsOfSuites(t *testing.T) {
 		"searches:\n  - lock: sh -c true\n    nodes: etcd\n": `5: searches[0].nodes: etcd: expected 1 to 5, or postgres`,
 		search("on: remote"):                   `5: searches[0].on: "remote": expected local or sim`,
 		search("options: {colour: red}"):       `5: searches[0].options: `,
+		search("options: {max_retries: abc}"):  `5: searches[0].options: max_retries=abc: "abc" is not a valid value`,
+		search("only: [contension]"):           `5: searches[0].only: "contension" is no test program of this lock and no fault, did you mean contention?`,
 		search("accept: absent.txt"):           `5: searches[0].accept: open `,
 		search("accept: own.yaml"):             `5: searches[0].accept: `,
 		search("only: []"):                     `5: searches[0].only: an empty list`,
@@ -241,9 +243,9 @@ func TestWrongPartsOfSuites(t *testing.T) {
 		file := suiteFile(t, keys)
 		contains(t, keys, reads(t, 64, lintCommand(), file), file+":"+says)
 	}
-	root, file := t.TempDir(), suiteFile(t, search("only: [overun]"))
+	root, file := t.TempDir(), suiteFile(t, search("only: [waiter]"))
 	contains(t, "--lock", reads(t, 64, runCommand(), file, "--lock", "redlock", "--results", root), "cannot run with --lock")
-	command(t, "run", file, "--on", "sim", "--results", root).expect(t, 64, file+`:5: searches[0].only: "overun" is no test program`, `INCONCLUSIVE: the suite "nightly"`)
+	command(t, "run", file, "--on", "sim", "--results", root).expect(t, 64, file+`:5: searches[0].only: "waiter" is no test program`, `INCONCLUSIVE: the suite "nightly"`)
 }
 
 // A library keeps its place in the trend after an upgrade.

@@ -71,6 +71,7 @@ func TestSpellingsOfALock(t *testing.T) {
 	for s, want := range map[spelling]string{
 		{"redlock:nodes=3:tries=2", ""}:  "redlock 3 2",
 		{"redlock:tries=2", "3"}:         "redlock 3 2",
+		{"redlock:nodes=4:tries=2", ""}:  "redlock 4 2",
 		{"redlock:tries=4:nodes=5", "5"}: "redlock 5 4",
 	} {
 		t.Run(s.lock+","+s.nodes, func(t *testing.T) {
@@ -169,8 +170,26 @@ func TestACommandSaysWhyItCannotRunALock(t *testing.T) {
 		"explore --lock redlock:watchdog=true":            "makes each renewal itself",
 		"explore --lock redlock:nodes=3 --nodes 5":        "uses 3 nodes",
 		"explore --lock redlock:tries=1 --option tries=2": "tries is given twice",
+		"explore --lock redlock:nodes=7":                  "redlock:nodes=7: explore has at most 5 nodes",
+		"explore --lock redlock --option tries=abc":       `"abc" is not a valid value of tries`,
+		"explore --lock redlock --option trys=1":          `unknown setting "trys"`,
+		"versus --locks single --nodes managed --on sim":  "lacks the servers of nodes=managed",
+		"hammer --locks single --nodes managed --on sim":  "lacks the servers of nodes=managed",
 		"hammer --locks redlock:nodes=3 --nodes 5":        "names its nodes twice",
 	} {
 		command(t, append(strings.Fields(args), "--results", t.TempDir())...).expect(t, results.ExitUsage, why)
+	}
+}
+
+func TestAReplaySaysWhyItCannotUseALock(t *testing.T) {
+	root := t.TempDir()
+	command(t, "run", "redlock/stale-message", "--on", "sim", "--guard", "none", "--results", root).expect(t, results.ExitExpected)
+	run := filepath.Join(only(t, root), "redlock.stale-message", "none", "t1")
+	for lock, why := range map[string]string{
+		"single":              "has other servers (one Redis) than the saved run (5 independent Redis)",
+		"redlock:nodes=3":     "has other servers (3 independent Redis)",
+		"nodes=5 sh -c false": "the saved faults are timed for redlock with its options",
+	} {
+		command(t, "replay", run, "--lock", lock).expect(t, results.ExitUsage, why)
 	}
 }

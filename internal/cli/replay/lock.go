@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/failure"
 	"lockchaos/internal/client/locks"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/lockspec"
 	"lockchaos/internal/engine/results"
@@ -82,7 +83,7 @@ func withLock(s *scenario.Scenario, text string) (*scenario.Scenario, error) {
 	l = l.PreferNodes(string(old.Layout))
 	next := *s
 	if l.System != old.System {
-		return s.WithLock(l.Spec.String())
+		return withOtherSystem(s, l)
 	}
 	next.Lock.Layout = cmp.Or(l.Layout, old.Layout)
 	options := old.Map()
@@ -93,7 +94,7 @@ func withLock(s *scenario.Scenario, text string) (*scenario.Scenario, error) {
 		return nil, fmt.Errorf("--lock %s: %w", text, err)
 	}
 	if !next.Lock.HasServersOf(old) {
-		return nil, fmt.Errorf("%s does not run on the nodes of the saved run (%s)", l.Spec, cmp.Or(string(old.Layout), strings.Join(s.DataNodes(), ", ")))
+		return nil, errOtherServers(l.Spec, next.Lock, old)
 	}
 	if l.System == locks.External {
 		next.Lock.Command, next.Lock.Key, next.Lock.Settings = l.Command, cmp.Or(l.Key, old.Key), map[string]any{}
@@ -101,4 +102,26 @@ func withLock(s *scenario.Scenario, text string) (*scenario.Scenario, error) {
 		maps.Copy(next.Lock.Settings, l.Settings)
 	}
 	return &next, nil
+}
+
+// withOtherSystem moves the faults of a scenario to the servers of another kind of lock, unless they depend on the saved lock.
+func withOtherSystem(s *scenario.Scenario, l scenario.Choice) (*scenario.Scenario, error) {
+	switch options := s.Lock.Set(); {
+	case options == nil:
+		return s.WithLock(l.Spec.String())
+	case !l.HasServersOf(s.Lock):
+		return nil, errOtherServers(l.Spec, l.Lock, s.Lock)
+	default:
+		return nil, fmt.Errorf("--lock %s: the saved faults are timed for %s with its options (%s), so another lock could pass them by luck. %s",
+			l.Spec, s.Lock.Name(), strings.Join(options, ", "), testAnew(l.Spec))
+	}
+}
+
+func errOtherServers(spec lockspec.Spec, l, saved scenario.Lock) error {
+	return fmt.Errorf("--lock %s has other servers (%s) than the saved run (%s), so it cannot get the same faults. %s",
+		spec, deployment.DescribeServers(l.Topology()), deployment.DescribeServers(saved.Topology()), testAnew(spec))
+}
+
+func testAnew(spec lockspec.Spec) string {
+	return fmt.Sprintf("To test it anew, run %s hammer --locks %s", program.Name(), program.Quote(program.CommaList([]string{spec.String()})))
 }

@@ -168,7 +168,7 @@ func planSearch(e experiment.Experiment) (*results.Result, error) {
 		return nil, input.BadFlag("option", err)
 	}
 	heading, err := o.Heading()
-	if err != nil {
+	if err := cmp.Or(err, o.CheckOnly()); err != nil {
 		return nil, err
 	}
 	lock, _ := scenario.Choose(o.Lock, o.Settings, "") // Heading has checked it

@@ -184,6 +184,9 @@ func (o Options) Heading() (*results.Result, error) {
 	return (&search.Report{Subject: plan.Subject, Only: o.Only, Shard: o.Shard}).Heading(), nil
 }
 
+// CheckOnly checks Only without starting anything. It cannot tell whether this lock has a test program, as Search does.
+func (o Options) CheckOnly() error { return search.CheckOnly(o.Only) }
+
 func (o Options) jobs(s stepping.Subject) int {
 	switch {
 	case s.World != scenario.Simulation:

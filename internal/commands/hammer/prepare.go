@@ -1,7 +1,6 @@
 package hammer
 
 import (
-	"fmt"
 	"slices"
 
 	"lockchaos/internal/commands/hammer/plan"
@@ -32,7 +31,7 @@ func (p *Plan) addSamples(l *lock) error {
 		return err
 	}
 	if !alone.RunsOn(p.world) {
-		return fmt.Errorf("the lock %s cannot run with --on %s: use --on local", l.Label(), p.world)
+		return l.CannotRun(p.world)
 	}
 	p.samples = append(append(p.samples, sample{lock: l, scenario: alone}), p.mode.samples(l)...)
 	return nil

@@ -125,7 +125,7 @@ func parse(text string, s experiment.Servers) (*Deployment, error) {
 		return nil, fmt.Errorf("the lock %s: %w", text, err)
 	}
 	redis := c.System.Nodes + c.System.Replicas
-	c.Topology, c.Machines = topology(c.System), max(redis, c.System.Sentinels)
+	c.Topology, c.Machines = DescribeServers(c.System), max(redis, c.System.Sentinels)
 	c.Servers, c.Client = redis+c.System.Sentinels, c.client()
 	c.Name = scenario.Word(strings.Join(append([]string{lock.Name()}, shown(chosen)...), "-"))
 	c.Name = c.Name[:min(len(c.Name), maxName)]
@@ -169,7 +169,22 @@ func (c *Deployment) Label() string {
 	}
 }
 
-func topology(sys locks.System) string {
+// CannotRun returns the error for a world in which the scenarios of the deployment do not run.
+func (c *Deployment) CannotRun(world string) error {
+	why := ""
+	switch sys := c.System; {
+	case c.External() && world == scenario.Simulation:
+		why = ", which cannot start its adapter"
+	case sys.OneAddress:
+		why = ", which lacks the servers of nodes=" + lockspec.Managed
+	case sys.Service != "" || sys.Sharded:
+		why = ", which lacks its servers (" + c.Topology + ")"
+	}
+	return fmt.Errorf("the lock %s cannot run with --on %s%s: use --on local", c.Label(), world, why)
+}
+
+// DescribeServers names the servers of a lock system for a reader.
+func DescribeServers(sys locks.System) string {
 	switch {
 	case sys.Service != "" && sys.Replicas > 0:
 		return "a primary and a standby"

@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/nearest"
 )
 
 // level is the state of the search for one number of deviations.
@@ -238,7 +239,7 @@ func (s *search) planSituations(l *level, f finished) {
 	}
 	var err error
 	if l.depth == 0 && f.Situations != nil {
-		s.only, err = newSelection(s.Only, f.Situations)
+		s.only, err = newSelection(s.Only, f.Situations, nearest.Instead)
 	}
 	if err != nil {
 		s.stop(err)

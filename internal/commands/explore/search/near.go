@@ -3,12 +3,15 @@ package search
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
 
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/text/input"
 )
 
 // Near searches around a saved schedule: it tries the same calls with the same kinds of deviation, at every command.
@@ -40,7 +43,9 @@ func Replace(old stepping.Subject, lock string) (stepping.Subject, error) {
 		given.Nodes = 0
 	}
 	s, err := NewSubject(l.PreferNodes(old.Server).Spec.String(), given)
-	switch {
+	switch wrong, isFlag := errors.AsType[*input.FlagError](err); {
+	case isFlag && wrong.Name == "nodes": // the saved test case has given them, not the user
+		return s, fmt.Errorf("--lock %s has other servers than the saved test case, whose faults need %s. To search this lock anew, use chaos explore --lock", lock, counted(old.Nodes, "node"))
 	case err != nil || s.System != old.System:
 		return s, err
 	case s.System != locks.External:

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -22,7 +23,16 @@ type selection struct {
 	met        bool // a schedule has offered a selected deviation
 }
 
-func newSelection(names, situations []string) (s selection, err error) {
+// CheckOnly refuses a name that no lock has. Only its search can tell which test programs one lock has.
+func CheckOnly(names []string) error {
+	_, err := newSelection(names, stepping.SituationNames(), func(name string, allowed []string) string {
+		return cmp.Or(nearest.Hint(name, allowed), ": expected a name such as contention or lost-reply")
+	})
+	return err
+}
+
+// newSelection ends the error for an unknown name with the result of instead.
+func newSelection(names, situations []string, instead func(name string, allowed []string) string) (s selection, err error) {
 	allowed := append(slices.Clone(situations), allCallers)
 	for _, kind := range stepping.Kinds {
 		if kind != stepping.Arrival {
@@ -37,7 +47,7 @@ func newSelection(names, situations []string) (s selection, err error) {
 		case name == string(stepping.Arrival):
 			return s, input.BadValue("only", "%s: a request arrives after %s or %s, so select one of these", name, stepping.LostRequest, stepping.LateRequest)
 		case !slices.Contains(allowed, name):
-			return s, input.BadValue("only", "%q is no test program of this lock and no fault%s", name, nearest.Instead(name, allowed))
+			return s, input.BadValue("only", "%q is no test program of this lock and no fault%s", name, instead(name, allowed))
 		case slices.Contains(stepping.Kinds, stepping.Kind(name)):
 			s.kinds = append(s.kinds, stepping.Kind(name))
 		default:

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lockchaos/internal/client/locks"
+	"lockchaos/internal/client/locks/size"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/libraries"
@@ -90,14 +91,13 @@ func builtInSubject(l scenario.Choice, s stepping.Subject) (stepping.Subject, er
 		return s, errors.New("explore cannot use watchdog=true, because it makes each renewal itself: use chaos run --lock")
 	case l.Spec.Nodes() != "" && s.Nodes != 0 && s.Nodes != system.Nodes:
 		return s, input.BadValue("nodes", "%d: %s uses %s", s.Nodes, l.Spec, counted(system.Nodes, "node"))
+	case l.Spec.Nodes() != "" && system.Nodes > stepping.MaxNodes:
+		return s, fmt.Errorf("%s: explore has at most %d nodes. For more, use chaos hammer --locks with this lock", l.Spec, stepping.MaxNodes)
 	}
 	s.Nodes, s.Key = cmp.Or(s.Nodes, system.Nodes), system.Can.Key
 	options := optionsIn(l.Spec)
-	for name, value := range s.Options {
-		if options[name] != nil {
-			return s, input.BadValue("option", "%s is given twice", name)
-		}
-		options[name] = value
+	if err := addOptions(options, s.Options, system); err != nil {
+		return s, input.BadFlag("option", err)
 	}
 	if slices.Contains(system.Options, "tries") {
 		s.Options = map[string]any{"tries": defaultTries, "retry_delay": "50ms"} // a random delay would not repeat
@@ -106,6 +106,21 @@ func builtInSubject(l scenario.Choice, s stepping.Subject) (stepping.Subject, er
 		s.Options = options
 	}
 	return s, check(s)
+}
+
+// addOptions checks the values of --option like those in the text of a built-in lock, and adds them to these.
+func addOptions(options, given map[string]any, system locks.System) error {
+	var settings lockspec.Settings
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		if options[name] != nil {
+			return fmt.Errorf("%s is given twice", name)
+		}
+		settings = append(settings, lockspec.Set(name, given[name]))
+	}
+	if err := settings.CheckNames(slices.Sorted(maps.Keys(locks.Options{}.Effective(system)))); err != nil {
+		return err
+	}
+	return new(scenario.Lock).Configure(settings, options)
 }
 
 // optionsIn returns the options of the client in the text of a built-in lock, which scenario.Choose has checked.
@@ -191,7 +206,10 @@ func checkBuiltIn(s stepping.Subject) error {
 	if system.Service != "" || system.Replicas > 0 || options.Token == locks.TokenExternal {
 		return notRedis(s.System)
 	}
-	if s.Nodes != system.Nodes && !(system.OnThree && s.Nodes == 3) {
+	switch {
+	case system.OnThree && s.Nodes < size.FewestNodes:
+		return input.BadValue("nodes", "%d: %s needs at least %d nodes", s.Nodes, s.System, size.FewestNodes)
+	case !system.OnThree && s.Nodes != system.Nodes:
 		return input.BadValue("nodes", "%d: %s uses %s", s.Nodes, s.System, counted(system.Nodes, "node"))
 	}
 	return nil

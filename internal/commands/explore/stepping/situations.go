@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // situation has a program for each host. It says what the hosts want, and nothing about faults.
@@ -34,6 +35,21 @@ func situations(can history.Abilities, hosts int) []situation {
 		all, _ = knownSituations.LoadOrStore(key{can, hosts}, slices.Concat(contests(can, hosts), silences(can), usages(can), mixed(can)))
 	}
 	return all.([]situation)
+}
+
+// SituationNames returns the name of each situation that any lock or election has.
+func SituationNames() (names []string) {
+	lock := history.Abilities{
+		Wait: true, Reentry: true, Read: true, TTL: true, Threads: true, Downgrade: true, Endless: true, CancelAny: true, Ends: true, Replica: true,
+	}
+	semaphore := lock
+	semaphore.Permits = 3
+	for _, can := range []history.Abilities{lock, semaphore, {Election: true}} {
+		for _, s := range situations(can, 2) {
+			names = lists.AppendNew(names, s.name)
+		}
+	}
+	return names
 }
 
 // written returns a situation in the notation of callers. Each part has any number of hosts.

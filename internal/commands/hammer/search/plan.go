@@ -118,7 +118,7 @@ func (c *Cell) plan() error {
 		return err
 	}
 	if !c.Attempts[0].Scenario.RunsOn(c.lock.world) {
-		return fmt.Errorf("the lock %s cannot run with --on %s: use --on local", c.Lock.Name, c.lock.world)
+		return c.Lock.CannotRun(c.lock.world)
 	}
 	if c.isSimulated() {
 		return nil
