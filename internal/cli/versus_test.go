@@ -14,6 +14,7 @@ import (
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/testkit/golden"
+	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -180,4 +181,25 @@ func TestVersusRefuses(t *testing.T) {
 	} {
 		command(t, append([]string{"versus", "--results", t.TempDir()}, strings.Fields(args)...)...).expect(t, results.ExitUsage, says)
 	}
+}
+
+func TestTheReportOfAnInterruptedVersusHasItsTable(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	root := t.TempDir()
+	c := command(t, "versus", "--on", "sim", "--locks", "single", "--faults", "pause", "--seeds", "10000", "--results", root)
+	if err := c.cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	stalltest.Until(t, "a trial has begun", func() bool {
+		runs, _ := filepath.Glob(filepath.Join(root, "*/*/*/t1"))
+		return runs != nil
+	})
+	if err := c.cmd.Process.Signal(os.Interrupt); err != nil {
+		t.Fatal(err)
+	}
+	if code := c.wait(t); code != results.ExitInterrupted {
+		t.Fatalf("exit code %d:\n%s%s", code, &c.out, &c.errOut)
+	}
+	contains(t, "the report", reported(t, only(t, root)), "the holder is paused", "NOT PROVED")
 }

@@ -55,12 +55,12 @@ func Of(kind results.Kind) Traits {
 }
 
 func answerOfVersus(r *results.Result) (answer, error) {
-	if !r.Complete {
-		return nil, nil
-	}
 	c := versus.Comparison{Dir: r.Dir}
 	if err := results.Load(r.Dir, versus.File, &c); err != nil {
 		return nil, err
+	}
+	if !r.Complete && c.Describe().Complete { // the answer names only the gaps of its own table
+		return nil, nil
 	}
 	return func(w io.Writer, format, _ string, columns int) error { return c.Write(w, format, columns) }, nil
 }
