@@ -248,7 +248,7 @@ func TestDecides(t *testing.T) {
 		"version": "lost-update",
 		"atomic":  "lost-update",
 	}
-	var rules []string // workload rules whose violation is damage; damage decides the outcome under every guard
+	rules := []string{RepeatedJob, LostJob} // further damage, which decides the outcome under every guard
 	for _, w := range workloads.All() {
 		for _, i := range w.Invariants {
 			if !i.Cost {

@@ -26,7 +26,6 @@ var dbLostReply = databaseKind(Kind{
 // `db-restart` kills the database between the commit of the next write and its reply, and restarts it with its disk.
 // It needs `resource: postgres`.
 //
-//	resource: postgres
 //	faults:
 //	  - {fault: db-restart, from: after w1 read 2}
 //
@@ -43,7 +42,6 @@ var dbRestart = databaseKind(Kind{
 // the database acknowledges no write that the replica lacks, so the replication stops just before the kill. The fault
 // needs `resource: postgres` and `--on local`, and a scenario can have it only once.
 //
-//	resource: postgres
 //	faults:
 //	  - {fault: db-failover, synchronous: true, from: after w1 read 2}
 //

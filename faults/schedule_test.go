@@ -216,7 +216,11 @@ func TestProofs(t *testing.T) {
 					if err != nil {
 						t.Fatal(err)
 					}
-					w.playAll(t.Context(), s, []string{"w1: read sends 100ms wrote"})
+					script := "w1: read sends 100ms wrote"
+					if kind.Database {
+						script = "w1: read writes sends 100ms wrote"
+					}
+					w.playAll(t.Context(), s, []string{script})
 					fmt.Fprintf(&b, "# %s, in a world that %s\n%s\n", spec.Kind, mode, w)
 					steps := w.steps("f1")
 					bad := has(steps, history.FaultUnproved) || has(steps, history.FaultError)
@@ -382,7 +386,7 @@ func TestKindsAreWellFormed(t *testing.T) {
 		}
 		seen[k.Name] = true
 		_, heals := k.make(newWorld(honest), Spec{}, "f1").(Healer)
-		if heals != k.Heals {
+		if heals != (k.Heals || k.Database) { // a fault of the database chooses its own end
 			t.Errorf("%s: Heals is %v, and the fault has a Heal: %v", k.Name, k.Heals, heals)
 		}
 	}

@@ -282,6 +282,7 @@ func (l *link) carry(n int64) {
 		l.counts.DroppedBytes += n
 	case held:
 		l.counts.HeldBytes += n
+		l.counts.HeldReplyBytes += n
 		l.counts.HeldCommands++
 	default:
 		l.counts.RequestBytes += n

@@ -3,27 +3,7 @@ package oracle
 import (
 	"strings"
 	"testing"
-
-	"lockchaos/internal/history"
 )
-
-// asOneJob makes all writes of a history deliveries of one job. A refused write finds that job stored.
-func asOneJob(h *history.History) *history.History {
-	var job int64
-	for i := range h.Events {
-		e := &h.Events[i]
-		if e.Do != history.Write || e.Kind == history.Ledger {
-			continue
-		}
-		if job == 0 {
-			job = e.Op
-		}
-		if e.Job = job; e.Result == history.Refused {
-			e.Code = history.CodeDuplicate
-		}
-	}
-	return h
-}
 
 func TestAJobTakesEffectOnce(t *testing.T) {
 	const read = "10-11 w1 acquire ok; 12-13 w1 read ok v=0; "
@@ -38,7 +18,7 @@ func TestAJobTakesEffectOnce(t *testing.T) {
 		{"the retry is recognised", AnswerOK, unanswered + "16-17 w1 read ok v=1; 18-19 w1 write b refused v=1; 900 ledger a ok 0->1; 900 ledger b refused 1->1; 901 final 1"},
 		{"recognised, and then gone", AnswerIllegal, unanswered + "16-17 w1 read r ok v=1; 18-19 w1 write b refused v=1; 900 ledger r ok 0->0; 901 final 0"},
 	} {
-		h := asOneJob(parse(t, c.lines))
+		h := parse(t, strings.NewReplacer("write b refused", "write b refused job=1 code=duplicate", "write ", "write job=1 ").Replace(c.lines))
 		got, err := consultOn(index(t, h), PropertyResource, Limits{})
 		if err != nil || got.Sweep != c.answer || got.Porcupine != c.answer {
 			t.Errorf("%s: %+v, %v", c.name, got, err)

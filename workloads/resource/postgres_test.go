@@ -96,7 +96,7 @@ func (p *database) exec(t *testing.T, sql string) string {
 
 func (p *database) empty(t *testing.T) {
 	t.Helper()
-	p.exec(t, "DROP TABLE IF EXISTS counter, fenced, ledger; DROP FUNCTION IF EXISTS attempt, fence")
+	p.exec(t, "DROP TABLE IF EXISTS counter, jobs, fenced, ledger; DROP FUNCTION IF EXISTS attempt, fence")
 }
 
 // resource creates a new counter. The hosts connect to it without a link.

@@ -172,7 +172,7 @@ func TestWrongSettingsOfTheDatabase(t *testing.T) {
 		"--faults pause+db-failover: it needs a real PostgreSQL":  {"pause+db-failover", "", scenario.Remote, "counter"},
 		"--resource redis: db-failover needs postgres":            {"db-failover", "redis", scenario.Local, "counter"},
 		"--resource postgres: a real PostgreSQL cannot run":       {"pause", "postgres", scenario.Simulation, "counter"},
-		`--resource "postgress": did you mean postgres`:           {"pause", "postgress", scenario.Local, "counter"},
+		`--resource "postgress", did you mean postgres`:           {"pause", "postgress", scenario.Local, "counter"},
 		"--faults db-lost-reply: it needs the workload counter":   {"db-lost-reply", "", scenario.Local, "payment"},
 		"--faults db-lost-reply+db-restart: db-lost-reply and db": {"db-lost-reply+db-restart", "", scenario.Local, "counter"},
 	} {

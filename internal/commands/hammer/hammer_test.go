@@ -259,7 +259,8 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 		"* Violated only if the holder has the lock on just three of the five servers. † With stock redsync.", "‡ Violated only if the lease outlasts the failover. Seen with a lease of 4 s.",
 		fmt.Sprintf("Updates lost with the lock alone %d of %d", c.result.Rows[0].Lost, c.result.Rows[0].Added),
 		"Porcupine confirms two holders with each lock: DIR/porcupine.html",
-		"Protect the data with compare-and-set on a version column.")
+		"with an idempotency key 0 - -", "loses a reply "+onlyTheKeySurvives,
+		"Protect the data with compare-and-set and an idempotency key", "Not tested: db-restart, db-failover and side effects")
 	if cause := regexp.MustCompile(`a majority had answered \(4 servers\), but w\d waited for n\d, so its call took`); !cause.MatchString(strings.Join(strings.Fields(said(t, c)), " ")) {
 		t.Errorf("the answer lacks %s", cause)
 	}

@@ -27,7 +27,7 @@ func planned(t *testing.T, o request) *hammered {
 }
 
 func TestWhichCallHasAYear(t *testing.T) {
-	more := strings.Join(defaults().Faults.Value, ",") + ",delay"
+	more := strings.Join(defaults().defaultFaults(), ",") + ",delay"
 	const none, simulated, both = "none", "only in the simulation", "also on real servers"
 	for _, x := range []struct {
 		faults string

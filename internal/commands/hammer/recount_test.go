@@ -152,6 +152,9 @@ func checkRecount(t *testing.T, row *tally.Row, runs []string) {
 	surplus := map[result]int{}
 	for _, dir := range runs {
 		for kind, outcomes := range recount(t, dir) {
+			if tally.KindNamed(kind).OfDatabase { // it has no outcome for the lock
+				continue
+			}
 			for _, o := range outcomes {
 				surplus[result{kind, o}]--
 			}

@@ -28,7 +28,7 @@ func TestALongLeaseTakesMinutesOnRealServers(t *testing.T) {
 	for _, j := range jobs {
 		k := j.round.faults[0].Kind
 		met[k] = true
-		if len(j.round.faults) != 1 || c.formOf(j.guard).Name != workload.None && k != catalogue.Pause {
+		if len(j.round.faults) != 1 || c.formOf(j.guard).Name != workload.None && k != catalogue.Pause && !k.OfDatabase {
 			t.Errorf("%s has %d faults in one run, or meets %s", j.guard, len(j.round.faults), k.Name)
 		}
 	}

@@ -26,7 +26,7 @@ func TestCheckBorrowed(t *testing.T) {
 		bad := 0
 		for _, f := range s.Faults {
 			switch f.Kind {
-			case "partition", "hold", "delay", "reset", "toxic", "pause-host", "kill-host", "clock-jump":
+			case "partition", "hold", "delay", "reset", "toxic", "pause-host", "kill-host", "clock-jump", "db-lost-reply":
 			default:
 				bad++
 			}
@@ -86,7 +86,7 @@ expect: {none: {outcome: any}}
 // clock-jump: on a server that the run does not control, it shifts the TTLs of the keys instead.
 func TestKindsAct(t *testing.T) {
 	for _, k := range faults.Kinds() {
-		server := k.Nodes && !k.Hosts || k.Failovers
+		server := k.Nodes && !k.Hosts || k.Failovers || k.Database && k.Real
 		if want := server && k.Name != "clock-jump"; want != (k.Changes != "") {
 			t.Errorf("%s changes %q", k.Name, k.Changes)
 		}

@@ -25,6 +25,7 @@ import (
 //	10-12 w1 acquire a ok token=33
 //	                           call at 10, return at 12; a is an optional label
 //	20-21 w1 write ok v=1      belongs to the last acquire of w1, or with grant=a to acquire a
+//	20-21 w1 write ok job=1    a write of the job with this id
 //	30- w1 release             no return
 //	14 fault f1 pause-host start w1
 //	14 fault f1 clock-jump start n1 by=200
@@ -318,6 +319,8 @@ func (n *notation) op(e *history.Event, to string, f []string) []*history.Event 
 			}
 		case set && k == "token":
 			ret.Token = int64(n.int(v))
+		case set && k == "job":
+			e.Job, ret.Job = int64(n.int(v)), int64(n.int(v))
 		case set && k == "owner":
 			ret.Owner = v
 		case set && k == "validity":

@@ -63,8 +63,8 @@ func Jobs(h *history.History) (all []Job) {
 		case e.Job == 0:
 		case e.Kind == history.Call:
 			calls[e.Op] = e
-			if e.Job == e.Op {
-				ids = append(ids, e.Job)
+			if _, isKnown := writes[e.Job]; !isKnown {
+				ids, writes[e.Job] = append(ids, e.Job), nil
 			}
 		case calls[e.Op] != nil:
 			writes[e.Job] = append(writes[e.Job], written(calls[e.Op], e, h)...)

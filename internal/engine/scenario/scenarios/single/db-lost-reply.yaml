@@ -1,5 +1,5 @@
 name: single/db-lost-reply
-about: the database commits a write, but its reply is lost; the worker repeats the job, and only an idempotency key stops it
+about: the reply to a committed write is lost, so the worker repeats the job; only an idempotency key stops it
 lock: {system: single, ttl: 1s}
 hosts: 2
 workload: {kind: counter, rounds: 3, work: 5ms, rest: 5ms}
