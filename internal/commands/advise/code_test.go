@@ -93,7 +93,7 @@ func TestPrintedCode(t *testing.T) {
 	t.Run("fence after a loss on Redlock", func(t *testing.T) { testFenceAfterALoss(t, db, r, "n1", "n2", "n3", "n4", "n5") })
 }
 
-var example = regexp.MustCompile(`: ((?:SELECT|INSERT) .*?;)|--eval \S+ (\S+) ,(.*)`)
+var example = regexp.MustCompile(`(?::|Run) ((?:SELECT|INSERT) .*?;)|--eval \S+ (\S+) ,(.*)`)
 
 // testExamples runs the calls that the comments of a file show.
 func testExamples(t *testing.T, s server, file string) {
