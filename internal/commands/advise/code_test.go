@@ -159,6 +159,11 @@ func testCounter(t *testing.T, s server) {
 	s.expect(t, "SELECT save_counter(1, 'b', 1, 9)", "f") // a stale holder
 	s.expect(t, "SELECT save_counter(1, 'a', 2, 3)", "t") // a retry after a lost reply
 	s.expect(t, "SELECT value FROM counters WHERE id = 1", "2")
+	s.fails(t, "SELECT save_counter(1, NULL, 2, 3)", "not-null")
+
+	s.expect(t, "UPDATE counters SET version = 9", "")
+	s.race(t, "SELECT save_counter(RACE, 'twice', 9, 7)"+slowCommit, clients, "t", "f") // deliveries of one job
+	s.expect(t, "SELECT array_agg(DISTINCT version) FROM counters", "{10}")
 }
 
 func testDocument(t *testing.T, s server) {
