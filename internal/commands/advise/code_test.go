@@ -93,7 +93,7 @@ func TestPrintedCode(t *testing.T) {
 	t.Run("fence after a loss on Redlock", func(t *testing.T) { testFenceAfterALoss(t, db, r, "n1", "n2", "n3", "n4", "n5") })
 }
 
-var example = regexp.MustCompile(`: ((?:SELECT|INSERT) .*?;)|--eval \S+ (\S+) ,(.*)`)
+var example = regexp.MustCompile(`(?::|Run) ((?:SELECT|INSERT) .*?;)|--eval \S+ (\S+) ,(.*)`)
 
 // testExamples runs the calls that the comments of a file show.
 func testExamples(t *testing.T, s server, file string) {
@@ -159,6 +159,11 @@ func testCounter(t *testing.T, s server) {
 	s.expect(t, "SELECT save_counter(1, 'b', 1, 9)", "f") // a stale holder
 	s.expect(t, "SELECT save_counter(1, 'a', 2, 3)", "t") // a retry after a lost reply
 	s.expect(t, "SELECT value FROM counters WHERE id = 1", "2")
+	s.fails(t, "SELECT save_counter(1, NULL, 2, 3)", "not-null")
+
+	s.expect(t, "UPDATE counters SET version = 9", "")
+	s.race(t, "SELECT save_counter(RACE, 'twice', 9, 7)"+slowCommit, clients, "t", "f") // deliveries of one job
+	s.expect(t, "SELECT array_agg(DISTINCT version) FROM counters", "{10}")
 }
 
 func testDocument(t *testing.T, s server) {
