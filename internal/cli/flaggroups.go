@@ -18,7 +18,7 @@ var flagGroups = map[string][]flagGroup{
 	"hammer": {
 		{"the test", "locks faults guard for on"},
 		{"your own lock", "lock nodes accept"},
-		{"your workload and servers", "ttl work rest workers workload down-after persistence"},
+		{"your workload and servers", "ttl work rest workers workload resource down-after persistence"},
 		{"the annual estimate", "budget keys assume"},
 		{"runs and results", "every seed jobs shard format results"},
 		{"your own Redis, which you fail over yourself", "redis rate password-file tls cacert cert key sni insecure redis-ca redis-cert redis-key"},
