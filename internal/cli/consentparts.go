@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/internal/cli/appcall"
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/hostcmd"
 	"lockchaos/internal/cli/suiterun"
@@ -25,6 +26,9 @@ func admitParts(ctx context.Context, parts []suiterun.Part) error {
 }
 
 func admitCall(ctx context.Context, o hostcmd.Origin, kind results.Kind, args []string) error {
+	if kind == results.KindApp {
+		return o.Admit(ctx, appcall.Command(args))
+	}
 	if !o.TypedServers {
 		if err := o.Admit(ctx, call.Remote(args)); err != nil {
 			return err

@@ -73,7 +73,7 @@ func (f runFlags) again(was *results.Result) (suiterun.Part, error) {
 	p := &results.Result{Kind: was.Kind, Name: cmp.Or(was.Name, "again"), Subject: was.Subject, World: was.World, Call: was.Call}
 	from := hostcmd.Origin{Saved: was.Dir, Yes: f.yes}
 	switch {
-	case was.Kind == results.KindApp:
+	case was.Kind == results.KindApp && was.Name == "":
 		return suiterun.Part{}, errors.New("are those of chaos app, which runs your command with all its side effects: run it again yourself")
 	case !resultstore.Of(was.Kind).Repeatable || len(was.Call) == 0 || was.Call[0] != string(was.Kind):
 		return suiterun.Part{}, fmt.Errorf("do not say which command made them: run it again yourself. %s report %s shows what failed", program.Name(), was.Dir)

@@ -87,6 +87,12 @@ func saveFailure(out io.Writer, path, file, kind string, extras failure.Extras) 
 	if err := refuseFailureFiles(path); err != nil {
 		return err
 	}
+	if dir, err := failure.ChooseApp(path); err != nil {
+		return exit.Usage(err)
+	} else if dir != "" {
+		p, err := failure.PackApp(context.Background(), dir, kind, extras)
+		return savePacked(out, p, err, file)
+	}
 	dir, kind, err := failure.Choose(path, kind)
 	if err != nil {
 		return exit.Usage(err)
@@ -122,6 +128,11 @@ func saveFailure(out io.Writer, path, file, kind string, extras failure.Extras) 
 
 func saveOne(out io.Writer, dir, file string, extras failure.Extras, about *results.Incident) error {
 	p, err := failure.Pack(context.Background(), dir, filepath.Base(file), extras, about)
+	return savePacked(out, p, err, file)
+}
+
+// savePacked writes a failure file, unless packing it has failed with err.
+func savePacked(out io.Writer, p *failure.Packed, err error, file string) error {
 	if err != nil {
 		return exit.Usage(err)
 	}

@@ -47,7 +47,7 @@ var flagGroups = map[string][]flagGroup{
 		{"servers on other machines", remoteFlagNames},
 	},
 	"app": {
-		{"a job or a request", "twice serve check stops save-rounds"},
+		{"a job or a request", "twice faults serve check stops save-rounds"},
 		{"a test of yours", "only quiet require-answer"},
 		{"the command and its data", "setup reset env timeout lock ignore"},
 		{"servers and proxies", "redis postgres through listen listen-postgres any-user i-own-these-servers"},

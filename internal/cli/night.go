@@ -26,13 +26,16 @@ func (f runFlags) given(names ...string) []string {
 // planNight plans the parts of the suite in a file.
 func (f runFlags) planNight(file string, what *selection) (*suiterun.Night, error) {
 	if f.Lock.Value != "" || f.seeds != "" {
-		return nil, fmt.Errorf("%s has explore, versus or hammer tests, so it cannot run with --lock or --seeds", file)
+		return nil, fmt.Errorf("%s has explore, versus, hammer or app tests, so it cannot run with --lock or --seeds", file)
 	}
 	parts, err := suiterun.Plan(what.parted, f.World.Value, f.given(call.RemoteFlags...))
 	if err != nil {
 		return nil, err
 	}
 	for _, p := range parts {
+		if p.Kind == results.KindApp { // its call ends with the user's command
+			continue
+		}
 		p.Call = append(p.Call, f.given("jobs")...)
 		hasSeed := slices.ContainsFunc(p.Call, func(arg string) bool { return strings.HasPrefix(arg, "--seed=") })
 		if p.Kind == results.KindHammer && !hasSeed {

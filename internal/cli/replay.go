@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"lockchaos/internal/cli/appcall"
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/failure"
 	"lockchaos/internal/cli/replay"
@@ -32,11 +33,14 @@ type replayFlags struct {
 	far     remoteFlags
 	options []string
 	values  []string
+	servers appcall.OwnServers
 }
 
 const replayHelp = `replay repeats a saved run with the same scenario, seed and options. It also repeats a test case that chaos explore has saved, or a failure file. A failure file is a zip file with one run, which you can replay on another machine. To create one, use chaos report RUN -o FILE.zip. If the run tested your own lock, replay it in a clone of that lock's repository.
 
-To check a fix, name the fixed lock with --lock. If a test case from chaos explore then passes, replay also searches the lock for the same finding, with one fault per test case. If random faults caused the failure, replay also runs the original lock as a control, to rule out luck. If that lock is the code of the file's sender, replay asks for your consent, and runs it in a temporary export of the sender's commit.`
+To check a fix, name the fixed lock with --lock. If a test case from chaos explore then passes, replay also searches the lock for the same finding, with one fault per test case. If random faults caused the failure, replay also runs the original lock as a control, to rule out luck. If that lock is the code of the file's sender, replay asks for your consent, and runs it in a temporary export of the sender's commit.
+
+For a result of chaos app --twice, replay runs the job of your working tree on private servers, and says whether the damage is still there. It tries the failing step first, and then the other steps of that experiment.`
 
 func replayCommand() *cobra.Command {
 	var r replayFlags
@@ -54,11 +58,19 @@ func replayCommand() *cobra.Command {
 				return exit.Usage(err)
 			}
 			r.Source = args[0]
+			if dir, err := failure.ChooseApp(r.Source); err != nil {
+				return exit.Usage(err)
+			} else if dir != "" {
+				return r.job(cmd.Context(), dir)
+			}
 			if runs, _ := results.Runs(r.Source); len(runs) == 1 { // the only run may be an unzipped failure file
 				r.Source = runs[0]
 			}
 			if failure.Is(r.Source) {
 				return r.failureFile(cmd.Context(), r.Source)
+			}
+			if r.servers.AreGiven() {
+				return exit.Usage(errOnlyForApp)
 			}
 			if m := new(results.Manifest); results.Load(r.Source, results.ManifestFile, m) == nil && strings.Contains(string(m.Options), redact.Mark) {
 				return exit.Usage(fmt.Errorf("%s is a redacted copy, without the arguments and variables of its adapter: save it with %s report %s -o bug.zip, and replay that file",
@@ -73,10 +85,22 @@ func replayCommand() *cobra.Command {
 	cmd.Flags().StringVar(&r.Lock, "lock", "", "replay with this lock instead of the saved one: a built-in lock, a library as NAME@VERSION, or the command of your own lock")
 	cmd.Flags().StringVar(&r.nodes, "nodes", "", "the `servers` for --lock, as in chaos run (default: those of the saved run)")
 	cmd.Flags().StringArrayVar(&r.options, "option", nil, experiment.OptionHelp)
-	cmd.Flags().StringArrayVar(&r.values, "value", nil, "a value that was redacted from the adapter's command in the failure file; repeat the flag for each such value, in order")
+	cmd.Flags().StringArrayVar(&r.values, "value", nil, "a value that was redacted from a command in the failure file; repeat the flag for each such value, in order")
 	cmd.Flags().BoolVar(&r.Yes, "yes", false, yesHelp)
 	r.far.add(cmd.Flags())
+	r.servers.AddFlags(cmd.Flags())
 	return cmd
+}
+
+var errOnlyForApp = errors.New("--redis, --postgres and --reset need a result of chaos app")
+
+// job repeats the result of chaos app in dir.
+func (r *replayFlags) job(ctx context.Context, dir string) error {
+	if r.Lock != "" || r.far.cluster != "" || r.far.nodes != nil || r.far.tokenFile != "" {
+		return exit.Usage(errors.New("a result of chaos app runs your working tree, so it takes no --lock, --cluster, --node or --token-file"))
+	}
+	r.servers.Owned = r.far.own
+	return r.Job(ctx, dir, r.values, r.servers)
 }
 
 func (r *replayFlags) failureFile(ctx context.Context, file string) (err error) {
@@ -85,6 +109,12 @@ func (r *replayFlags) failureFile(ctx context.Context, file string) (err error) 
 		return err
 	}
 	defer r.File.Close()
+	if r.File.IsOfApp() {
+		return r.job(ctx, r.File.Run)
+	}
+	if r.servers.AreGiven() {
+		return exit.Usage(errOnlyForApp)
+	}
 	own, _ := scenario.ParseLock(r.Lock) // the replay reports a wrong lock
 	if err := r.File.Supply(r.values, own.Command); err != nil {
 		return exit.Usage(err)

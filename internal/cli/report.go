@@ -93,7 +93,7 @@ func reportCommand() *cobra.Command {
 				return exit.Usage(errors.New("--include needs one run, and -o FILE" + failure.Extension))
 			}
 			if incident != "" {
-				return exit.Usage(errors.New("--incident needs one result of chaos hammer, and -o FILE" + failure.Extension))
+				return exit.Usage(errors.New("--incident needs one result of chaos hammer or app, and -o FILE" + failure.Extension))
 			}
 			args, end, err := openFailures(args)
 			if err != nil {
@@ -121,7 +121,7 @@ func reportCommand() *cobra.Command {
 	cmd.Flags().StringArrayVar(&extras.Include, "include", nil, "with -o FILE.zip: pack this file or folder of your adapter, but never a hidden file or a private key; may be repeated")
 	cmd.Flags().StringVar(&copyTo, "copy", "", "write a redacted copy of the results into this new `folder`")
 	cmd.Flags().BoolVar(&extras.Values, "show-values", false, "keep the values of your adapter's flags and variables in the report or the failure file")
-	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a result of hammer: save the failure under this fault, such as partition (default: the clearest one; for one run, a zip file for each kind of failure)")
+	cmd.Flags().StringVar(&incident, "incident", "", "with -o FILE.zip and a result of hammer or app: save the failure under this fault, such as partition (default: the clearest one; for one run, a zip file for each kind of failure)")
 	cmd.Flags().BoolVarP(&verbose, "verbose", "v", false, "for a result of run, show each scenario; for a result of explore, show every cause with all its commands; for a result of hammer or versus, show all tables and notes")
 	cmd.Flags().StringArrayVar(&assume, "assume", nil, "for a result of hammer: recompute the annual estimate with another assumption, such as deaths=1h; may be repeated")
 	cmd.Flags().StringVar(&budget, "budget", "", "for a result of hammer: recompute the annual estimate with another availability target, such as 99.9%")

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"github.com/spf13/cobra"
 
+	"lockchaos/internal/cli/appcall"
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/show"
 	"lockchaos/internal/commands/app"
@@ -42,14 +43,14 @@ func watchCommand() *cobra.Command {
 			case window <= 0:
 				return fmt.Errorf("--window %v: use a positive time", window)
 			}
-			if err := consent(servers, "record the locks: after each Lua script, a second connection reads the script's keys"); err != nil {
+			if err := appcall.Consent(servers, "record the locks: after each Lua script, a second connection reads the script's keys"); err != nil {
 				return err
 			}
 			return watch(cmd.Context(), cmd.OutOrStdout(), servers, metrics, window)
 		},
 	}
 	flags := cmd.Flags()
-	addServers(flags, &servers)
+	appcall.AddServers(flags, &servers)
 	flags.StringVar(&metrics, "metrics", "", "serve metrics for Prometheus at this host:port (default: no metrics)")
 	experiment.TimeVar(flags, &window, "window", 10*time.Minute, "report only on this most recent period")
 	return cmd

@@ -25,7 +25,7 @@ type Failure struct {
 	Words   string   `json:"words,omitempty"`
 	Details []string `json:"details,omitempty"`
 	// Dir is the folder of a saved run that shows the failure, as chaos replay takes it. It is "" if there is
-	// none: a sweep and chaos app save no runs.
+	// none: a sweep saves no runs, and chaos app has one only with --twice.
 	Dir string `json:"dir,omitempty"`
 	// Incident names the failure, if that run has several.
 	Incident string `json:"incident,omitempty"`

@@ -3,6 +3,7 @@
 //	failure.json   the format, its version, and the list of contents
 //	report.md      a report for an issue tracker
 //	run/           manifest, scenario, history and verdict
+//	               or, for chaos app, its report.json with the failing step
 //	host/          the files that the sender has named with --include
 package failure
 
@@ -10,6 +11,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"lockchaos/internal/commands/app"
 	"lockchaos/internal/engine/kits"
 	"lockchaos/internal/engine/libraries"
 	"lockchaos/internal/engine/results"
@@ -39,13 +41,15 @@ const (
 	maxPart                 = 255    // bytes, as file systems allow
 )
 
-var runFiles = []string{results.ManifestFile, results.ScenarioFile, results.HistoryFile, results.VerdictFile}
+var runFiles = []string{results.ManifestFile, results.ScenarioFile, results.HistoryFile, results.VerdictFile, app.File}
 
 // index is failure.json. Only people read its list of files, because a stranger can write anything there.
 type index struct {
 	Format  string  `json:"format"`
 	Version int     `json:"version"`
 	Files   []Entry `json:"files"`
+	// Kind is set only for the result of chaos app, which has no run.
+	Kind results.Kind `json:"kind,omitempty"`
 	// Commit is that of the sender's repository. Dirty is set if the adapter may have differed from it.
 	Commit string `json:"commit,omitempty"`
 	Dirty  bool   `json:"dirty"`

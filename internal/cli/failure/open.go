@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/cli/sources"
+	"lockchaos/internal/commands/app"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/text/input"
 )
@@ -110,6 +111,9 @@ func lay(files map[string]content, repeat string) (_ *Opened, err error) {
 	if err := o.write(files); err != nil {
 		return nil, err
 	}
+	if o.index.Kind == results.KindApp {
+		return o, o.adoptApp()
+	}
 	return o, o.adopt(repeat)
 }
 
@@ -123,7 +127,7 @@ func (o *Opened) write(files map[string]content) error {
 		case folder == hostFolder && name != "":
 			o.HostFiles = append(o.HostFiles, Entry{Name: name, Size: e.Size})
 			o.packed[name] = c
-		case folder == runFolder && slices.Contains(runFiles, name): // so no page of a stranger is served
+		case folder == runFolder && slices.Contains(runFiles, name) && (name == app.File) == (o.index.Kind == results.KindApp): // so no page of a stranger is served
 			if err := os.WriteFile(filepath.Join(o.Run, name), c.data, 0o644); err != nil {
 				return err
 			}

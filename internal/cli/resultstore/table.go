@@ -40,7 +40,7 @@ var table = []Traits{
 	{Kind: results.KindHammer, File: hammer.File, read: described[hammer.Result], Repeatable: true, Whole: true, Answer: answerOfHammer},
 	{Kind: results.KindSweep, File: results.SweepFile, read: readSweep},
 	{Kind: results.KindRun, File: results.SummaryFile, read: readSummary, Repeatable: true},
-	{Kind: results.KindApp, File: app.File, read: app.Describe},
+	{Kind: results.KindApp, File: app.File, read: app.Describe, Repeatable: true, Whole: true, Answer: answerOfApp},
 }
 
 // All returns the traits of each kind of result.
@@ -63,6 +63,17 @@ func answerOfVersus(r *results.Result) (answer, error) {
 		return nil, nil
 	}
 	return func(w io.Writer, format, _ string, columns int) error { return c.Write(w, format, columns) }, nil
+}
+
+func answerOfApp(r *results.Result) (answer, error) {
+	if r.Unended {
+		return nil, nil
+	}
+	c, err := app.OpenComparison(r.Dir)
+	if c == nil {
+		return nil, err
+	}
+	return c.Write, nil
 }
 
 func answerOfHammer(r *results.Result) (answer, error) {

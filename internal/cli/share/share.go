@@ -46,10 +46,15 @@ func Copy(from, to string) (damaged []string, err error) {
 	defer os.RemoveAll(half)
 	learnAdapters(from, files)
 	names := renamingsOf(found)
+	jobs, damaged := jobsIn(found)
+	files = slices.DeleteFunc(files, func(name string) bool { return isOfDamagedJob(damaged, filepath.Join(from, name)) })
 	for _, name := range files {
 		file := filepath.Join(from, name)
 		data, err := maxFile.ReadRegular(file)
 		if err != nil {
+			return nil, err
+		}
+		if data, err = withoutAppData(jobs[filepath.Dir(file)], filepath.Base(file), data); err != nil {
 			return nil, err
 		}
 		data, err = redact.FileWith(name, data, func(text []byte) []byte { return []byte(names.in(file, string(text))) })

@@ -30,6 +30,8 @@ var restOn = map[string][]string{
 	"workload":   {"guard"},
 	"workers":    {"assume"},
 	"keys":       {"workers"},
+	"through":    {"env"},
+	"serve":      {"command"},
 }
 
 // planEntry plans a part of the suite. If its entry has a mistake, the part is empty.
@@ -82,6 +84,8 @@ func keyOf(part scenario.Part, flag string) string {
 		return part.Command.KeyOf(flag)
 	case part.Command == experiment.Explore:
 		return "lock"
+	case part.Command == experiment.App:
+		return "command"
 	}
 	return "locks"
 }

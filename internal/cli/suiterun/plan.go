@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"lockchaos/internal/cli/appcall"
 	"lockchaos/internal/cli/call"
 	"lockchaos/internal/cli/hostcmd"
 	"lockchaos/internal/commands/explore"
@@ -37,13 +38,16 @@ type Part struct {
 func Plan(suite *scenario.Suite, world string, remote []string) (parts []Part, errs error) {
 	for i, part := range suite.Parts {
 		p, err := planEntry(suite, part, func(entry experiment.Entry) (Part, error) {
+			if part.Command == experiment.App {
+				return planApp(entry)
+			}
 			return planPart(suite, part.Command, entry, world, remote)
 		})
 		errs = errors.Join(errs, err)
 		if p.Result == nil {
 			continue
 		}
-		if lock := part.Entry.Text("lock"); part.Entry["name"] == nil && redact.Lock(lock) != lock { // its name lacks the values that tell it apart
+		if lock := part.Entry.Text("lock"); part.Entry["name"] == nil && part.Command == experiment.Explore && redact.Lock(lock) != lock { // its name lacks the values that tell it apart
 			p.Name = scenario.Numbered(p.Name, func(name string) bool {
 				return slices.ContainsFunc(parts, func(p Part) bool { return p.Name == name }) || slices.ContainsFunc(suite.Parts[i+1:], hasName(name))
 			})
@@ -160,6 +164,11 @@ func planPart(suite *scenario.Suite, c experiment.Command, typed experiment.Entr
 	}
 	p.Name, p.Call = cmp.Or(entry.Text("name"), p.Name, "locks"), args
 	return p, nil
+}
+
+func planApp(entry experiment.Entry) (Part, error) {
+	r, err := appcall.Plan(entry)
+	return Part{Result: r}, err
 }
 
 func planSearch(e experiment.Experiment) (*results.Result, error) {

@@ -1,4 +1,4 @@
-// Package suiterun runs a suite that has searches, comparisons or hammers.
+// Package suiterun runs a suite that has searches, comparisons, hammers or apps.
 package suiterun
 
 import (
@@ -124,10 +124,10 @@ func (n *Night) call(ctx context.Context, p Part, out io.Writer) (code int, gap 
 	if n.Shard != nil && Splits(p.Result) {
 		args = append(args, "--shard="+n.Shard.String())
 	}
-	fmt.Fprintf(out, "== %s: %s\n", p.Title(), redact.OnScreen(call.Line(args)))
+	fmt.Fprintf(out, "== %s: %s\n", p.Title(), redact.OnScreen(call.Line(redact.CallOnScreen(args))))
 	defer fmt.Fprintln(out)
 	screen := clean.Behind(out) // the child shows live progress only if it writes to the terminal itself
-	code, err := worker.Call(ctx, append(args, "--"+call.IntoFlag+"="+p.Dir), screen)
+	code, err := worker.Call(ctx, slices.Insert(args, 1, "--"+call.IntoFlag+"="+p.Dir), screen)
 	switch {
 	case ctx.Err() != nil:
 		return results.ExitInterrupted, context.Cause(ctx).Error()

@@ -72,6 +72,7 @@ func (lab *Lab) openPostgres(text, listen string, private bool) error {
 	config := pgwire.Config{Server: u.Host, Settings: &settings.Config, Listen: withLoopback(listen), Admit: lab.admit, Connect: func(client net.Addr) pgwire.Session {
 		t := lab.current.Load()
 		db.visited.Store(true)
+		t.sessions.Add(1)
 		return &sqlConn{observer: t, from: t.newSender(client), writers: db.knownWriters()}
 	}}
 	config.Database = func(name string) { db.used.Store(name, true) }

@@ -12,8 +12,11 @@ import (
 	"lockchaos/internal/commands/app/verdict"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/drawing"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
+	"lockchaos/internal/text/prose"
+	"lockchaos/internal/text/redact"
 )
 
 // This file turns results into blocks. The terminal gets each block as soon as its runs have ended, and the page gets all.
@@ -181,7 +184,11 @@ func (s Stop) differences(most int, fit func(string) string) document.Table {
 	if more := len(s.Differences) - most; more > 0 {
 		rows[most-1].Label += fmt.Sprintf(" (%d more values are on the page)", more)
 	}
-	return document.Table{Corner: "value", Columns: []document.Column{{Name: "one after the other"}, {Name: "overlapped"}}, Groups: [][]document.Row{rows}, HasProse: true}
+	right, disturbed := "one after the other", "overlapped"
+	if s.Runs > 0 {
+		right, disturbed = plural.Word(s.Runs, "one run", "two runs in sequence"), "with "+string(s.Fault)
+	}
+	return document.Table{Corner: "value", Columns: []document.Column{{Name: right}, {Name: disturbed}}, Groups: [][]document.Row{rows}, HasProse: true}
 }
 
 // remarks has what the comparison leaves out.
@@ -193,24 +200,46 @@ func (c *Comparison) remarks() document.List {
 	return list
 }
 
-const twiceMethod = "Two copies ran one after the other, and then overlapped: the first stopped, the second ran, and the first went on. " +
-	"Where both copies were stopped, the second stopped before the same write, and resumed last. " +
-	"When the first copy stopped, chaos expired each lease that it had found in Redis."
+var methods = map[verdict.Experiment]string{
+	verdict.Overlap: "overlap: two copies ran one after the other, and then overlapped: the first stopped, the second ran, and the first went on. " +
+		"Where both copies were stopped, the second stopped before the same write, and resumed last. " +
+		"When the first copy stopped, chaos expired each lease that it had found in Redis.",
+	verdict.LostReply: "lost-reply: one copy ran. The server executed a write or a request, and the connection broke before the reply. " +
+		"A job that failed and left other data than one run or none ran again, without the locks of the first run.",
+	verdict.Kill: "kill: the job or its server was killed just after a write or a request. chaos expired its locks in Redis, and the job ran again.",
+}
+
+// origin says how the test was called, and at which commit.
+func (c *Comparison) origin() []document.Block {
+	if c.Call == nil {
+		return []document.Block{document.Code{Label: "the command", Text: program.Line(c.Command)}}
+	}
+	commit := "The test ran outside a Git repository."
+	if c.Commit != "" {
+		commit = "The test ran at the commit " + c.Commit + map[bool]string{false: ".", true: ", with uncommitted changes."}[c.Dirty]
+	}
+	return []document.Block{
+		document.Code{Label: "the test", Text: program.Line(append([]string{"chaos"}, redact.Call(c.Call)...))},
+		document.Paragraph{Text: commit + " Its environment variables were not recorded.", Style: document.Aside},
+	}
+}
 
 // document is the page of a comparison.
 func (c *Comparison) document() document.Document {
 	tone := map[Verdict]document.Tone{Damage: document.Bad, NoDamage: document.Good, NoAnswer: document.Unclear}[c.Verdict]
-	blocks := []document.Block{document.Paragraph{Text: c.Conclusion(), Tone: tone}, document.Code{Label: "the command", Text: program.Line(c.Command)}}
+	blocks := append([]document.Block{document.Paragraph{Text: c.Conclusion(), Tone: tone}}, c.origin()...)
 	stops := document.List{IsNumbered: true}
 	for _, s := range c.Stops {
-		stops.Items = append(stops.Items, document.Item{Text: s.Result + ": " + s.At, Parts: []string{s.Note}})
+		step := fmt.Sprintf("%s, %s", s.Fault, s.At)
+		stops.Items = append(stops.Items, document.Item{Text: s.Result + ": " + step, Parts: []string{s.Note}})
 		if len(s.Differences) > 0 {
-			blocks = append(blocks, document.Details{Summary: "Stopped " + s.At, Blocks: []document.Block{s.differences(math.MaxInt, strings.TrimSpace), s.outputs()}})
+			blocks = append(blocks, document.Details{Summary: prose.Capital(s.Result) + ": " + step, Blocks: []document.Block{s.differences(math.MaxInt, strings.TrimSpace), s.outputs()}})
 		}
 	}
-	return document.Document{Title: "Two copies at once: " + string(c.Verdict), Blocks: append(blocks,
-		document.Details{Summary: "Stops", Blocks: []document.Block{stops, document.Paragraph{Text: twiceMethod, Style: document.Aside}}},
-		document.Details{Summary: "What was observed", Blocks: []document.Block{
+	how := document.Paragraphs(document.Aside, lists.Map(c.Faults, func(e verdict.Experiment) string { return methods[e] })...)
+	return document.Document{Title: "A job under faults: " + string(c.Verdict), Blocks: append(blocks,
+		document.Details{From: document.Full, Summary: "Steps", Blocks: append([]document.Block{stops}, how...)},
+		document.Details{From: document.Full, Summary: "What was observed", Blocks: []document.Block{
 			document.Paragraph{Text: "Compared: " + strings.Join(c.Observed, ", ") + "."},
 			document.List{Title: "Not compared, because they count as reads", Items: document.Items(c.Reads...)},
 			lockList("Locks", c.Locks, c.Advisory, c.Doubts, math.MaxInt), c.remarks(),

@@ -33,11 +33,17 @@ type gate struct {
 	meeting  bool           // the next grant opens the gate
 	phase    atomic.Int64   // a verdict.Phase
 	second   atomic.Int64   // the process that leads the second copy; 0 if the copies share a server
+
+	// See breaks.go.
+	effects    []verdict.Step
+	executions map[string]int
+	breakAt    *target // nil unless the round interrupts the first copy
+	hasCheck   bool
 }
 
 // newGate makes a gate the user of an observer.
-func newGate(o *observer) *gate {
-	g := &gate{observer: o}
+func newGate(o *observer, hasCheck bool) *gate {
+	g := &gate{observer: o, executions: map[string]int{}, hasCheck: hasCheck}
 	g.barrier = g.newBarrier(verdict.Second, verdict.Resumed)
 	g.crossing = g.newBarrier(verdict.Resumed, verdict.Last)
 	o.user = g

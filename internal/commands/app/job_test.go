@@ -248,7 +248,7 @@ func (j job) postgres(ctx context.Context) error {
 			return errStartAgain
 		}
 		return nil
-	case "advised": // it follows damageAdvice
+	case "advised": // it follows the advice for an unchecked write
 		version := text("SELECT version::text FROM accounts WHERE id = 1")
 		balance := text("SELECT (balance + 5)::text FROM accounts WHERE id = 1")
 		change("BEGIN")

@@ -35,6 +35,12 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
+	if words := strings.Fields(os.Getenv("RETRY_JOB")); len(words) > 0 {
+		if err := runRetryJob(context.Background(), words); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	if habits := os.Getenv("APP_HABITS"); habits != "" {
 		log.SetFlags(0)
 		lease, err := time.ParseDuration(os.Getenv("APP_LEASE"))

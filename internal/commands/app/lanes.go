@@ -77,7 +77,7 @@ func (c *contest) together(tasks ...task) ([]*round, error) {
 
 // wentAstray reports whether the first copy has missed its stop, or a copy has run out of time.
 func (r *round) wentAstray() bool {
-	return r.gate.target != nil || r.results[0].stopped+r.results[1].stopped > 0
+	return r.gate.target != nil || r.gate.breakAt != nil && !r.Stopped || r.results[0].stopped+r.results[1].stopped > 0
 }
 
 // unfit matches the parts of a dump that another private server must not get: the login of the first

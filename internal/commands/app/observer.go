@@ -22,6 +22,7 @@ type observer struct {
 	lookups  atomic.Int64    // number of connections whose process may still be looked up
 	// waitsForJobs means that a client has blocked on a list, a sorted set or a stream.
 	waitsForJobs atomic.Bool
+	sessions     atomic.Int64 // number of open connections to PostgreSQL
 
 	mu sync.Mutex
 	Trial
@@ -42,6 +43,8 @@ type user interface {
 	began(h *Hold)
 	ended(h *Hold)
 	accepted(w *Write)
+	// executed may return a function. The client then gets no reply, and its connection breaks after that function.
+	executed(s verdict.Step, from *sender) (beforeBreak func())
 
 	// These calls may wait.
 	beforeWrite(ctx context.Context, w *Write) (record, delayed bool)
@@ -59,6 +62,7 @@ func (bystander) place(_ *command, key lockKey) lockKey                      { r
 func (bystander) began(*Hold)                                                {}
 func (bystander) ended(*Hold)                                                {}
 func (bystander) accepted(*Write)                                            {}
+func (bystander) executed(verdict.Step, *sender) func()                      { return nil }
 func (bystander) beforeWrite(context.Context, *Write) (record, delayed bool) { return true, false }
 func (bystander) beforeStep(context.Context, verdict.Step)                   {}
 func (bystander) beforeLock(*command, *use) bool                             { return true }

@@ -21,6 +21,7 @@ type redisConn struct {
 	client, server net.Conn
 	from           *sender
 	db             atomic.Int64
+	replies        breakable // wraps server
 }
 
 // use describes how a command uses one key: as a lock, as data, or as either of them.
@@ -96,7 +97,9 @@ func (r *redisConn) decide(words [][]byte) witness.Order {
 	if s.read || r.known == nil && plainWrite {
 		return order
 	}
+	r.replies.unanswered.Add(1)
 	r.addLooks(&order, c, keys, c.fieldsOf(uses), func(before, after look.Keys, reply []byte) ([]byte, error) {
+		defer r.noteExecuted(uses, reply)
 		return r.done(c, uses, before, after, reply)
 	})
 	return order

@@ -174,7 +174,8 @@ func (lab *Lab) follow(f *redisFront, near, far net.Conn) net.Conn {
 		return tap.New(far, func(words [][]byte, guarded bool) tap.Call { return lab.listener.overhear(r, words, guarded) })
 	}
 	r.server = witness.New(far, r.decide)
-	return r.server
+	r.replies.Conn = r.server
+	return &r.replies
 }
 
 // refuse sends an error, and waits until the client has closed. An earlier reset could destroy the error.

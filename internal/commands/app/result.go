@@ -3,6 +3,8 @@ package app
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"lockchaos/internal/commands/app/verdict"
@@ -80,24 +82,36 @@ func (c *Comparison) describe() (*results.Result, error) {
 		return nil, fmt.Errorf("verdict %q: expected %s, %s, or %s with a reason", c.Verdict, Damage, NoDamage, NoAnswer)
 	}
 	d := Heading(c.Command, true)
-	check := results.Check{Name: "two overlapping copies", Status: results.Passed}
-	switch c.Verdict {
-	case Damage:
-		check.Status, check.Words = results.Failed, c.firstDamage()
-	case NoAnswer:
-		check.Status, check.Words = results.Unanswered, c.reasons()
+	redact.Call(c.Call) // it learns the values
+	for _, fault := range c.Faults {
+		check := results.Check{Name: checkNames[fault], Status: results.Passed}
+		// Stops are no checks of their own, because their names have values that differ in each call.
+		switch damage := c.DamageIn(fault); {
+		case check.Name == "":
+			return nil, fmt.Errorf("faults: %q is no experiment", fault)
+		case damage != nil:
+			check.Status, check.Words = results.Failed, "damage at the stop "+shorten(damage.At)+"."+damage.explanation()
+			if c.Call != nil {
+				check.Run, check.Incident = ".", string(fault)
+			}
+		case slices.Contains(c.Inconclusive, fault):
+			check.Status, check.Words = results.Unanswered, c.reasons()
+		}
+		d.Checks = append(d.Checks, check)
 	}
-	d.Checks = []results.Check{check}
 	return concluded(d, c.Conclusion(), c.Verdict == Damage, c.Verdict != NoAnswer), nil
 }
 
-// firstDamage names the first stop with damage. Stops are no checks of their own, because their names have values that
-// differ in each call.
-func (c *Comparison) firstDamage() string {
-	for _, s := range c.Stops {
-		if s.Result == verdict.Damage {
-			return "damage at the stop " + shorten(s.At)
-		}
+var checkNames = map[verdict.Experiment]string{verdict.Overlap: "two overlapping copies", verdict.LostReply: "a lost reply", verdict.Kill: "a killed job"}
+
+// OpenComparison reads the result of Lab.Twice in a folder. It returns nil for the result of Lab.Do.
+func OpenComparison(dir string) (*Comparison, error) {
+	var c Comparison
+	if err := results.Load(dir, File, &c); err != nil || c.Verdict == "" {
+		return nil, err
 	}
-	return string(Damage)
+	if _, err := c.describe(); err != nil {
+		return nil, &results.FileError{Path: filepath.Join(dir, File), Err: err}
+	}
+	return &c, nil
 }

@@ -28,6 +28,7 @@ type round struct {
 	began     time.Time
 	skipped   bool // see state.End
 	paused    time.Duration
+	unjudged  string // why an interrupted round proves nothing; usually empty
 
 	results [2]*Result
 	check   *Result // the last run of Twice.Check
@@ -46,7 +47,7 @@ func (c *contest) play(ctx context.Context, start *snapshot, known *Knowledge, t
 	r.observer = r.lab.newObserver(ctx, known)
 	r.job = true
 	if known != nil {
-		r.gate = newGate(r.observer)
+		r.gate = newGate(r.observer, c.Check != "")
 	}
 	if traps {
 		r.commands[0].trap = r.trapped
@@ -78,7 +79,7 @@ func (r *round) close() (err error) {
 		r.gate.open()
 		r.gate.crossing.open()
 		r.mu.Lock()
-		r.Steps, r.gate.counts = r.gate.steps, nil
+		r.Steps, r.Effects, r.gate.counts = r.gate.steps, r.gate.effects, nil
 		r.mu.Unlock()
 	}
 	for _, s := range r.servers {
@@ -214,6 +215,7 @@ func (r *round) stopFirst(ctx context.Context, at *verdict.Step, meanwhile func(
 	if r.Between, err = r.outcome(ctx, r.contest.Check); err != nil {
 		return err
 	}
+	r.CheckFailsOnce = r.check != nil && r.check.Failed
 	g.phase.Store(int64(verdict.Second))
 	r.endLeases() // of locks that are left to expire
 	return r.runCopy(ctx, 1)

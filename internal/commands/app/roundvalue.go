@@ -10,6 +10,8 @@ import (
 	"lockchaos/internal/commands/app/verdict"
 	"lockchaos/internal/protocol/rediscmd"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/redact"
 )
 
 // value returns a round that has ended as a plain value.
@@ -27,10 +29,16 @@ func (r *round) value() *verdict.Round {
 	for i, result := range r.results {
 		v.Copies[i] = result.value(r.Serve != "")
 	}
-	if r.check != nil {
-		v.Check = &verdict.Copy{Failed: r.check.Failed, Summary: shorten(r.check.Failure())}
-	}
+	v.Check = r.checkValue()
 	return &v
+}
+
+// checkValue returns the last run of Twice.Check, or nil.
+func (r *round) checkValue() *verdict.Copy {
+	if r.check == nil {
+		return nil
+	}
+	return &verdict.Copy{Failed: r.check.Failed, Summary: shorten(r.check.Failure())}
 }
 
 func (w *Write) value() verdict.Write {
@@ -60,9 +68,15 @@ func (r *Result) value(request bool) verdict.Copy {
 		Failed: r.Failed, TimedOut: r.stopped > 0, Summary: shorten(cmp.Or(r.lastLine(), r.exit)), Stdout: r.stdout, Tail: lastLines(r.Output),
 		Ending: r.exit + " " + withoutRandomWords(successStatus.ReplaceAllString(r.lastLine(), "success")), Report: r.exit + withoutRandomWords(r.Output),
 	}
+	warnings := strings.TrimSpace(strings.TrimPrefix(r.Output, r.stdout))
+	message := warnings[strings.LastIndexByte(warnings, '\n')+1:]
 	if request {
-		c.Report = c.Ending + withoutRandomWords(r.stdout)
+		c.Report, message = c.Ending+withoutRandomWords(r.stdout), r.lastLine()
 	}
+	if r.Failed {
+		message = r.Failure()
+	}
+	c.Error = redact.Message(shorten(message))
 	return c
 }
 
@@ -80,6 +94,9 @@ func (r *round) gaps() (list []string) {
 	t := r.trial
 	for _, reason := range t.Unseen {
 		list = append(list, "Not all writes were seen. "+reason+".")
+	}
+	if r.gate.breakAt != nil { // no other copy was at work
+		return lists.AppendNew(list, r.unjudged)
 	}
 	for _, d := range r.known.doubts {
 		refused := slices.ContainsFunc(t.Writes, func(w *Write) bool {

@@ -165,9 +165,17 @@ func (c Command) shell(line string) Command {
 	return c
 }
 
+// FailedRun is the error for a command that had to succeed.
+type FailedRun struct{ what, output string }
+
+func (e *FailedRun) Error() string { return e.what + e.output }
+
+// Marked returns the same error with marks around the private words of the command's output.
+func (e *FailedRun) Marked() error { return errors.New(e.what + redact.Message(e.output)) }
+
 // failure returns the error for a command that had to succeed.
 func (r *Result) failure(what string) error {
-	return settingError("%s: %s\n%s", what, shorten(r.Failure()), lastLines(r.Output))
+	return settingError("%w", &FailedRun{what + ": ", shorten(r.Failure()) + "\n" + lastLines(r.Output)})
 }
 
 // startWatchdog starts a process that kills the command and all its children if this program is

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
 	"runtime"
@@ -68,8 +69,8 @@ func (lab *Lab) serve(ctx context.Context, request Command, line string) (*child
 	if errors.Is(err, errQueueWorker) {
 		return nil, request, errQueueWorker
 	}
-	return nil, request, settingError("the command of --serve did not listen on %s (%s). It must stay in the foreground. For a queue worker, %s\n%s",
-		cmp.Or(addr, "any port"), server.Exit(), callTheTask, lastLines(server.output()))
+	return nil, request, settingError("%w", &FailedRun{fmt.Sprintf("the command of --serve did not listen on %s (%s). It must stay in the foreground. For a queue worker, %s\n",
+		cmp.Or(addr, "any port"), server.Exit(), callTheTask), lastLines(server.output())})
 }
 
 // withFreePort fills in the port of a server and of its request, if they leave it open.

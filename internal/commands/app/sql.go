@@ -22,6 +22,8 @@ type sqlConn struct {
 	transaction
 	savepoints []savepoint
 	advisories []heldAdvisory
+	// beforeBreak is set if the client must not get the reply. Only the goroutine of the replies uses it.
+	beforeBreak func()
 }
 
 type transaction struct {
@@ -44,10 +46,13 @@ func (s *sqlConn) Send(ctx context.Context, st pgwire.Statement) func(pgwire.Out
 	if calls && (st.Kind == pgwire.Read || st.Kind == pgwire.Lock) {
 		st.Kind = pgwire.Write
 	}
+	var step verdict.Step
+	isStep := true
 	if st.Kind == pgwire.Write {
 		w = &Write{Text: st.Text, Values: st.Values, from: s.from, tables: append(tablesOf(st.Text), tables...)}
+		step = w.step()
 		s.write(ctx, w)
-	} else if step, ok := s.stepOf(st); ok {
+	} else if step, isStep = s.stepOf(st); isStep {
 		s.user.beforeStep(ctx, step)
 	}
 	s.mu.Lock()
@@ -61,6 +66,9 @@ func (s *sqlConn) Send(ctx context.Context, st pgwire.Statement) func(pgwire.Out
 		defer s.mu.Unlock()
 		replied()
 		s.noteAdvisory(st, o, sent)
+		if isEffect := isStep && step.Is(verdict.Effect) || st.Kind == pgwire.Commit && len(s.open) > 0; isEffect && o.Error == "" && s.beforeBreak == nil {
+			s.beforeBreak = s.user.executed(step, s.from)
+		}
 		switch {
 		case w != nil:
 			s.recordResult(w, o)
@@ -185,11 +193,15 @@ func (w *Write) mayHideRefusal() bool {
 	return slices.Contains([]string{"SELECT", "CALL", "DO", "EXECUTE"}, strings.ToUpper(mainVerb.FindString(outer)))
 }
 
+// Break implements pgwire.Breaker.
+func (s *sqlConn) Break() func() { return s.beforeBreak }
+
 // Lost records that the proxy no longer sees the writes of this connection.
 func (s *sqlConn) Lost(reason error) { s.missed("PostgreSQL: " + reason.Error()) }
 
 // Close ends the advisory locks. Writes that were not committed count as not accepted.
 func (s *sqlConn) Close() {
+	defer s.sessions.Add(-1)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.endAdvisories(true)

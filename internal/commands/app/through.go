@@ -13,6 +13,7 @@ import (
 
 	"lockchaos/internal/commands/app/relay"
 	"lockchaos/internal/commands/app/verdict"
+	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/redact"
 )
@@ -33,20 +34,30 @@ var (
 func readService(text string) (s service, addr string, err error) {
 	name, place, _ := strings.Cut(text, "=")
 	if !variableName.MatchString(name) || place == "" {
-		return s, "", settingError("--through: use NAME=host:port or NAME=URL. NAME is the variable in which the command gets the address")
+		return s, "", input.BadFlag("through", errors.New("use NAME=host:port or NAME=URL. NAME is the variable in which the command gets the address"))
 	}
 	if !strings.Contains(place, "://") {
 		place = "//" + place
 	}
 	u, err := url.Parse(place)
 	if err != nil {
-		return s, "", settingError("--through %s: cannot read the address: %w", name, errors.Unwrap(err)) // err itself contains the password
+		return s, "", input.BadValue("through", "%s: cannot read the address: %w", name, errors.Unwrap(err)) // err itself contains the password
 	}
 	port := cmp.Or(u.Port(), usualPorts[u.Scheme])
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || u.Hostname() == "" {
-		return s, "", settingError("--through %s: %q needs a host, and a port between 1 and 65535", name, u.Host)
+		return s, "", input.BadValue("through", "%s: %q needs a host, and a port between 1 and 65535", name, u.Host)
 	}
 	return service{name: name, url: *u}, net.JoinHostPort(u.Hostname(), port), nil
+}
+
+// CheckThrough returns an *input.FlagError for the first value of Through that is wrong.
+func (s *Servers) CheckThrough() error {
+	for _, text := range s.Through {
+		if _, _, err := readService(text); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (lab *Lab) openRelays(ctx context.Context, through []string) error {
@@ -59,7 +70,7 @@ func (lab *Lab) openRelays(ctx context.Context, through []string) error {
 	for _, text := range through {
 		s, addr, err := readService(text)
 		if err != nil {
-			return err
+			return settingError("%w", err)
 		}
 		if slices.ContainsFunc(lab.relays, func(other service) bool { return other.name == s.name }) {
 			return settingError("--through %s: this name is given twice", s.name)
@@ -108,7 +119,7 @@ func pathPattern(path string) string {
 
 // relayed returns the hook for one connection to a service.
 func (o *observer) relayed(name string, from *sender) relay.Hook {
-	return func(ctx context.Context, request *relay.Request, start []byte) func() {
+	return func(ctx context.Context, request *relay.Request, start []byte) func() bool {
 		o.seen.Add(1)
 		w := &Write{Text: unreadable + name, service: name, from: from, opaque: request == nil}
 		if request != nil {
@@ -119,15 +130,17 @@ func (o *observer) relayed(name string, from *sender) relay.Hook {
 			w.Text, w.Values = name+": "+keyPattern(string(m[1])), valuesOf(string(m[1]))
 		}
 		redact.Sent(append([]string{w.Text}, w.words...)...)
+		step := w.step()
 		if request == nil || request.Changes() {
 			o.write(ctx, w)
 		} else {
-			o.user.beforeStep(ctx, verdict.Step{Text: w.Text, Class: name + " " + request.Method, Tables: []string{"PUT " + request.URL.Path}, Reads: true})
+			step = verdict.Step{Text: w.Text, Class: name + " " + request.Method, Tables: []string{"PUT " + request.URL.Path}, Reads: true}
+			o.user.beforeStep(ctx, step)
 		}
 		o.mu.Lock()
 		defer o.mu.Unlock()
 		replied := o.request()
-		return func() {
+		record := func() (beforeBreak func()) {
 			o.mu.Lock()
 			defer o.mu.Unlock()
 			replied()
@@ -138,6 +151,14 @@ func (o *observer) relayed(name string, from *sender) relay.Hook {
 			if request != nil && o.job {
 				o.requests = append(o.requests, *request)
 			}
+			return o.user.executed(step, from)
+		}
+		return func() bool {
+			beforeBreak := record()
+			if beforeBreak != nil {
+				beforeBreak()
+			}
+			return beforeBreak != nil
 		}
 	}
 }

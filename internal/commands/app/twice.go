@@ -8,21 +8,29 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lockchaos/internal/commands/app/verdict"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/sys/concurrent"
+	"lockchaos/internal/text/redact"
 )
 
 // Twice tests one job or one request without a test. Two copies of the command run one after the
-// other, and then overlapped. An outcome that no serial order gives is damage.
+// other, and then each experiment disturbs the command. An outcome that no undisturbed runs give is damage.
 type Twice struct {
 	Command
 	Start
 	Serve string // a line for the shell that starts the server to which the command sends its request
 	Check string // a line for the shell that fails if the data is wrong; its output is compared, too
-	Stops int    // the maximum number of steps at which the first copy stops; 0 means DefaultStops
+	Stops int    // the maximum number of steps of each experiment; 0 means DefaultStops
+
+	Faults []verdict.Experiment // nil means verdict.DefaultExperiments
+	// Begin is the Stop.At of a step that comes first. It may be redacted.
+	Begin string
+	// HidesValues keeps the values of the application's data out of the output.
+	HidesValues bool
 }
 
 // DefaultStops is the usual value of Twice.Stops.
@@ -45,6 +53,9 @@ type contest struct {
 	record  *verdict.Case
 	lanes   []*snapshot // the first has the lab of the caller
 	closers []func()    // of the other labs
+	judging sync.Mutex  // held while a lane asks package verdict
+	// controlsRetries is set after the control round that all interruptions share.
+	controlsRetries bool
 
 	// The survey finds these.
 	known     *Knowledge
@@ -61,11 +72,14 @@ func (lab *Lab) Twice(ctx context.Context, t Twice, out io.Writer) (*Comparison,
 		return nil, needsReset(own)
 	}
 	t.keepStdout = true
+	if t.Faults == nil {
+		t.Faults = verdict.DefaultExperiments
+	}
 	// Each round starts its processes anew. Without its second compiler, a JVM starts in half the time.
 	// Without its file of statistics, it shares nothing with other lanes.
 	t.Env = append([]string{"JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:-UsePerfData " + os.Getenv("JAVA_TOOL_OPTIONS")}, t.Env...)
 	names := lab.servers.Names
-	c := &contest{Twice: t, names: names, lockParts: map[string]bool{}, record: &verdict.Case{Ignore: names.Ignore, Servers: t.serverCount()}}
+	c := &contest{Twice: t, names: names, lockParts: map[string]bool{}, record: &verdict.Case{Ignore: names.Ignore, Servers: t.serverCount(), HidesStatus: t.hidesStatus()}}
 	start, err := lab.prepare(ctx, t.Command, t.Start)
 	if err != nil {
 		return nil, err
@@ -83,10 +97,16 @@ func (lab *Lab) Twice(ctx context.Context, t Twice, out io.Writer) (*Comparison,
 	if err := c.observeSerial(ctx); err != nil {
 		return nil, err
 	}
-	if err := c.playStops(ctx, out); err != nil {
-		return nil, err
+	for _, fault := range verdict.Experiments {
+		if !slices.Contains(t.Faults, fault) {
+			continue
+		}
+		if err := c.playStops(ctx, fault, out); err != nil {
+			return nil, err
+		}
 	}
 	report := compare(c.record)
+	report.choose(t.Faults)
 	report.Command, report.Locks = t.Args, c.known.List()
 	report.Advisory, report.Doubts = c.known.advisory, c.known.doubts
 	report.Observed = slices.DeleteFunc(lab.observed(), func(name string) bool { return slices.Contains(c.record.Opaque, name) || names.ignored(name) })
@@ -205,8 +225,24 @@ func (c *contest) playSerial(ctx context.Context, lane *snapshot, traps bool, sc
 	return r, nil
 }
 
-// plan returns the stops to try.
-func (c *contest) plan() []verdict.Step {
+// plan returns the steps of an experiment, in the order in which to try them.
+func (c *contest) plan(fault verdict.Experiment) (stops []verdict.Step) {
+	if fault == verdict.Overlap {
+		stops = c.planOverlap()
+	} else {
+		stops = c.record.Plan(c.record.Serial[0].Effects, false)
+		stops = stops[:min(len(stops), cmp.Or(c.Stops, DefaultStops))]
+	}
+	isSaved := func(at verdict.Step) bool {
+		return fault.Describe(at) == c.Begin || redact.Value(fault.Describe(at)) == c.Begin
+	}
+	if i := slices.IndexFunc(stops, isSaved); i > 0 {
+		return slices.Concat(stops[i:i+1], stops[:i], stops[i+1:])
+	}
+	return stops
+}
+
+func (c *contest) planOverlap() []verdict.Step {
 	record := c.record
 	steps := slices.DeleteFunc(slices.Clone(record.Serial[0].Steps), func(s verdict.Step) bool {
 		return s.Phase != verdict.First || s.Is(verdict.File, verdict.FileLock) && c.Check == ""
@@ -229,43 +265,55 @@ func (c *contest) plan() []verdict.Step {
 	return verdict.WithCrossed(stops[:min(len(stops), cmp.Or(c.Stops, DefaultStops))], steps)
 }
 
-// playStops plays the second serial round, and tries each stop up to the first damage.
-func (c *contest) playStops(ctx context.Context, out io.Writer) error {
-	stops, began := c.plan(), time.Now()
-	tasks := []task{func(lane *snapshot) (*round, error) { return c.playSerial(ctx, lane, false, (*round).serial) }}
+// playStops tries each step of an experiment, up to its first damage. The first call also plays the second serial round.
+func (c *contest) playStops(ctx context.Context, fault verdict.Experiment, out io.Writer) error {
+	stops, began := c.plan(fault), time.Now()
+	var tasks []task
+	if len(c.record.Serial) < 2 {
+		tasks = append(tasks, func(lane *snapshot) (*round, error) { return c.playSerial(ctx, lane, false, (*round).serial) })
+	}
+	serials := len(tasks)
 	for _, at := range stops {
-		tasks = append(tasks, c.overlap(ctx, c.concealed, at))
+		tasks = append(tasks, c.disturbed(ctx, fault, at, false))
 	}
 	if len(stops) > 0 {
-		show(out, c.Columns, document.Paragraph{Text: c.heading()})
+		show(out, c.Columns, document.Paragraph{Text: c.heading(fault)})
 	}
 	var played []*round
 	for i := range tasks {
 		if i == len(played) {
-			more, err := c.together(tasks[i:min(len(tasks), i+len(c.lanes))]...)
+			end := min(len(tasks), i+len(c.lanes))
+			if i < serials && fault != verdict.Overlap { // an interrupted round compares its data with both serial ones
+				end = serials
+			}
+			more, err := c.together(tasks[i:end]...)
 			if err != nil {
 				return err
 			}
 			played = append(played, more...)
 		}
-		if i == 0 {
-			c.record.Serial = append(c.record.Serial, played[0].value())
+		if i < serials {
+			c.record.Serial = append(c.record.Serial, played[i].value())
 			continue
 		}
-		if stops[i-1].Crossed && !stops[i-2].Crossed {
+		n := i - serials
+		if stops[n].Crossed && (n == 0 || !stops[n-1].Crossed) {
 			show(out, c.Columns, document.Paragraph{Text: "crossed: both copies read and stop before the same write. The first copy writes, and then the second"})
 		}
-		s, err := c.settle(ctx, stops[i-1], played[i])
+		s, err := c.settle(ctx, fault, stops[n], played[i])
 		if err != nil {
 			return err
 		}
-		line := fmt.Sprintf("  %d/%d  %s", i, len(stops), Stop(s))
+		line := fmt.Sprintf("  %d/%d  %s", n+1, len(stops), s)
 		if left := time.Since(began) / time.Duration(len(played)) * time.Duration(len(tasks)-len(played)); s.Result != verdict.Damage && left >= 5*time.Second {
 			line += fmt.Sprintf("   [%v left]", left.Round(time.Second))
 		}
 		fmt.Fprintln(out, line)
+		if c.HidesValues {
+			s = s.withoutValues()
+		}
 		if len(s.Differences) > 0 {
-			show(out, c.Columns, Stop(s).differences(2*maxListed, shorten))
+			show(out, c.Columns, s.differences(2*maxListed, shorten))
 		}
 		if s.Result == verdict.Damage {
 			break
@@ -274,14 +322,33 @@ func (c *contest) playStops(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
-// heading says what happens at each stop.
-func (c *contest) heading() string {
+// heading says what happens at each step of an experiment.
+func (c *contest) heading(fault verdict.Experiment) string {
+	switch {
+	case fault == verdict.LostReply:
+		return "lost-reply: one copy runs. The server executes a write, and the connection breaks before the reply"
+	case fault == verdict.Kill && c.Serve != "":
+		return "kill: the server is killed just after a write. It restarts, its locks expire, and the request comes again"
+	case fault == verdict.Kill:
+		return "kill: the job is killed just after a write. Its locks expire, and it runs again"
+	}
 	for _, kind := range c.known.Locks {
 		if kind.expires() {
 			return "overlapped: the first copy stops, its lease ends, and the second copy runs"
 		}
 	}
 	return "overlapped: the first copy stops, and the second copy runs. There is no lease in Redis to end"
+}
+
+// disturbed returns a round of an experiment. isRepeat is set if it must confirm the damage of an earlier round.
+func (c *contest) disturbed(ctx context.Context, fault verdict.Experiment, at verdict.Step, isRepeat bool) task {
+	switch {
+	case fault != verdict.Overlap:
+		return c.interrupted(ctx, fault, at, isRepeat)
+	case isRepeat:
+		return c.overlap(ctx, c.known, at)
+	}
+	return c.overlap(ctx, c.concealed, at)
 }
 
 func (c *contest) overlap(ctx context.Context, known *Knowledge, at verdict.Step) task {
@@ -294,21 +361,27 @@ func (c *contest) overlap(ctx context.Context, known *Knowledge, at verdict.Step
 const maxRepeats = 3
 
 // settle records the first round of a stop, and plays further rounds until the stop has its result.
-func (c *contest) settle(ctx context.Context, at verdict.Step, first *round) (verdict.Stop, error) {
-	a := &verdict.Attempt{At: at, Rounds: []*verdict.Round{first.value()}}
-	c.record.Attempts = append(c.record.Attempts, a)
-	for controlled := false; ; controlled = true {
+func (c *contest) settle(ctx context.Context, fault verdict.Experiment, at verdict.Step, first *round) (Stop, error) {
+	a, pause := &verdict.Attempt{At: at, Rounds: []*verdict.Round{first.value()}}, first.paused
+	controlled := fault != verdict.Overlap && c.controlsRetries
+	if fault == verdict.Overlap {
+		c.record.Attempts = append(c.record.Attempts, a)
+	} else {
+		a.Fault, pause, c.record.Interruptions = fault, time.Second, append(c.record.Interruptions, a) // a stored time may have whole seconds
+	}
+	for ; ; controlled = true {
 		s, need := verdict.Next(c.record, a, c.names.ignored)
 		var tasks []task
 		if need != verdict.Nothing && !controlled {
-			tasks = append(tasks, c.control(ctx, at, first.paused))
+			tasks = append(tasks, c.control(ctx, at, pause))
+			c.controlsRetries = fault != verdict.Overlap
 		}
 		if need == verdict.Repeat && len(a.Rounds) <= maxRepeats && len(tasks) < len(c.lanes) {
-			tasks = append(tasks, c.overlap(ctx, c.known, at))
+			tasks = append(tasks, c.disturbed(ctx, fault, at, true))
 		}
 		rounds, err := c.together(tasks...)
 		if err != nil || len(tasks) == 0 {
-			return s, err
+			return Stop(s), err
 		}
 		if !controlled {
 			c.record.Serial, rounds = append(c.record.Serial, rounds[0].value()), rounds[1:]

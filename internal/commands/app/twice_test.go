@@ -200,6 +200,7 @@ func secondWritesAfterStop(c *verdict.Case) bool {
 func prepareJob(t *testing.T, text string) (s Servers, twice Twice) {
 	has := func(word string) bool { return slices.Contains(strings.Fields(text), word) }
 	twice.Command = Command{Args: os.Args[:1], Env: []string{"JOB=" + text}}
+	twice.Faults = []verdict.Experiment{verdict.Overlap}
 	if !has("postgres") { // a server that is never used saves the start of a private one
 		s.Postgres, twice.Reset = "127.0.0.1:"+reservedPort(t), "true"
 	}

@@ -27,6 +27,9 @@ type Key struct {
 
 // Keys returns the keys of the command's entries.
 func (c Command) Keys() (keys []Key) {
+	if c == App {
+		return appKeys()
+	}
 	for _, own := range keysWithoutFlag[c] {
 		keys = append(keys, Key{own.name, own.help, reflect.TypeFor[string]()})
 	}

@@ -82,10 +82,11 @@ const (
 	Versus
 	Hammer
 	Run
+	App
 )
 
 func (c Command) String() string {
-	return map[Command]string{Explore: "explore", Versus: "versus", Hammer: "hammer", Run: "run"}[c]
+	return map[Command]string{Explore: "explore", Versus: "versus", Hammer: "hammer", Run: "run", App: "app"}[c]
 }
 
 // For returns the experiment of a command without flags.

@@ -41,7 +41,7 @@ const docsHead = `# Reference: scenario keys
 
 <!-- Made from the Go types and their comments by "make names". -->
 
-This page lists every key of a [scenario](scenarios.md) file. It also lists the keys for running ~explore~, ~versus~ and ~hammer~ from a [suite](nightly.md). The built-in locks, workloads and guards are at the end.
+This page lists every key of a [scenario](scenarios.md) file. It also lists the keys for running ~explore~, ~versus~, ~hammer~ and ~app~ from a [suite](nightly.md). The built-in locks, workloads and guards are at the end.
 
 Each [kind of fault](faults.md) has keys of its own. A scenario can expect any of the [findings](findings.md). In the names of keys, "host" means a worker.
 

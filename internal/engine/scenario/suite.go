@@ -96,7 +96,7 @@ func nameOr(n ast.Node, name *string, keys any) error {
 // error says so.
 func isSuite(source []byte, file string) bool {
 	has := func(key string) bool { return yamlfile.HasKey(source, file, key) }
-	return has("suite") || !has("lock") && slices.ContainsFunc([]string{"scenarios", "searches", "comparisons", "hammers"}, has)
+	return has("suite") || !has("lock") && slices.ContainsFunc([]string{"scenarios", "searches", "comparisons", "hammers", "apps"}, has)
 }
 
 // ParseSuite reads and validates a suite. Errors use file as the name of the file. With an error, it may still return the
@@ -129,7 +129,7 @@ func (s *Suite) validate(m *mistakes) {
 		must(s.Name != "", "suite", "missing, expected a line such as suite: locks"),
 		must(nameForm.MatchString(s.Name) && !strings.Contains(s.Name, "/"), "suite", "%q, expected lowercase letters, digits and -", s.Name),
 		must(!strings.ContainsFunc(s.About, unicode.IsControl), "about", "%q, expected one line", s.About),
-		must(len(s.Scenarios) > 0 || s.HasParts(), "scenarios", "none given, expected names, patterns or files of scenarios").Given("searches", "comparisons", "hammers"),
+		must(len(s.Scenarios) > 0 || s.HasParts(), "scenarios", "none given, expected names, patterns or files of scenarios").Given("searches", "comparisons", "hammers", "apps"),
 		must(s.Control == "" || s.Control == NoControl, "control", "%q, expected %s", s.Control, NoControl),
 		must(s.Canary.Scenario != "", "canary", "no scenario given").Of("scenario"),
 		oneOf("canary.guard", s.Canary.Guard, workloads.Forms()),

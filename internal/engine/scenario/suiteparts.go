@@ -10,7 +10,7 @@ import (
 	"lockchaos/internal/engine/experiment"
 )
 
-// Part is a call of explore, versus or hammer in a suite.
+// Part is a call of explore, versus, hammer or app in a suite.
 type Part struct {
 	Command experiment.Command
 	At      string // the path of its entry in the file, such as searches[0]
@@ -21,7 +21,7 @@ type Part struct {
 var PartLists = []struct {
 	Key     string
 	Command experiment.Command
-}{{"searches", experiment.Explore}, {"comparisons", experiment.Versus}, {"hammers", experiment.Hammer}}
+}{{"searches", experiment.Explore}, {"comparisons", experiment.Versus}, {"hammers", experiment.Hammer}, {"apps", experiment.App}}
 
 // suiteFile returns the struct that a suite is decoded into: a Suite, and then a field for each of PartLists.
 func suiteFile() reflect.Value {
@@ -66,6 +66,7 @@ func (p Part) validate(m *mistakes) {
 	m.Add(
 		must(p.Command != experiment.Explore || p.Entry["lock"] != nil, p.At, "no lock given, expected a key such as lock: redis-py@8.2.1").Of("lock"),
 		must(p.Command != experiment.Versus || len(p.Entry["locks"]) > 0, p.At, "no locks given, expected a key such as locks: [single, redlock]").Of("locks"),
+		must(p.Command != experiment.App || p.Entry["command"] != nil, p.At, "no command given, expected a key such as command: python3 job.py").Of("command"),
 		must(name == "" || partName.MatchString(name), p.At+".name", "%q, expected at most 80 lowercase letters, digits and -", name),
 		must(p.Command == experiment.Explore || on == "" || on == Local || on == Simulation, p.At+".on", "%q, expected local or sim", on),
 	)

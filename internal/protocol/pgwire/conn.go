@@ -41,6 +41,7 @@ type conn struct {
 	failure       string // after an error: the error of the statements that the server skips until the next Sync
 	inTransaction bool
 	uncommitted   []awaited // statements that succeeded, but are committed only with the next ReadyForQuery message
+	executed      func()    // see Breaker; nil unless the replies are withheld
 }
 
 type prepared struct {
@@ -117,7 +118,9 @@ func (c *conn) relay(to *bufio.Writer, from *bufio.Reader, follow func(kind byte
 		if err != nil {
 			return
 		}
-		if err := follow(kind, message[len(head):]); err != nil {
+		if err := follow(kind, message[len(head):]); errors.Is(err, errBroken) {
+			return
+		} else if err != nil {
 			c.stopFollowing(err)
 		}
 		if err := forward(to, from, size); err != nil {
@@ -385,6 +388,7 @@ func (c *conn) complete(a awaited, tag string) {
 	}
 	o.InTransaction = c.inTransaction
 	a.end(o)
+	c.askBreaker()
 }
 
 const skippedBecause = "not run: "

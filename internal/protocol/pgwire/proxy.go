@@ -183,7 +183,8 @@ func (p *Proxy) serve(client net.Conn) {
 		c.relay(c.toServer, c.fromClient, c.request)
 		_ = server.(interface{ CloseWrite() error }).CloseWrite() // the server may be gone
 	})
-	c.relay(c.toClient, c.fromServer, c.reply)
+	c.relay(c.toClient, c.fromServer, c.replyUntilBroken)
+	c.endBroken(server)
 	cancel()
 	_ = client.Close()
 	_ = server.Close()

@@ -25,8 +25,8 @@ func ShowValues() { areShown.Store(true) }
 // SaveScreen says that the text for a terminal goes into a file, which the user may pass on.
 func SaveScreen() { isSaved.Store(true) }
 
-// screenIsPublic reports whether others may read the text for a terminal. A CI service sets CI, and keeps the log.
-func screenIsPublic() bool {
+// ScreenIsPublic reports whether others may read the text for a terminal. A CI service sets CI, and keeps the log.
+func ScreenIsPublic() bool {
 	ci := os.Getenv("CI")
 	return isSaved.Load() || ci != "" && ci != "false" && ci != "0"
 }
@@ -41,7 +41,7 @@ func Value[T any](v T) T {
 
 // OnScreen is like Value for the content of a terminal, which keeps its values on the user's own machine.
 func OnScreen[T any](v T) T {
-	if screenIsPublic() {
+	if ScreenIsPublic() {
 		return Value(v)
 	}
 	return v
@@ -49,7 +49,7 @@ func OnScreen[T any](v T) T {
 
 // Printed returns a finished text as a terminal or the log of a CI job shows it.
 func Printed(text string) string {
-	if screenIsPublic() {
+	if ScreenIsPublic() {
 		return finished(text)
 	}
 	return Unmarked(text)
@@ -125,7 +125,9 @@ func redactFields(object, was map[string]any) {
 	if command := texts(object["command"]); IsAdapter(command) {
 		object["command"] = list(Command(command))
 	}
-	if call := texts(object["call"]); call != nil {
+	if call := texts(was["call"]); isAppCall(call) { // the other redactions would split or join its values
+		object["call"] = list(Call(call))
+	} else if call := texts(object["call"]); call != nil {
 		object["call"] = list(Call(call))
 	}
 	eachSettings(object, func(lock map[string]any, field string, settings map[string]any) {

@@ -91,6 +91,9 @@ func withoutFlagValues(text string) string {
 
 // Call redacts the arguments of chaos, in which each flag has the form --NAME=VALUE.
 func Call(args []string) []string {
+	if isAppCall(args) {
+		return appCall(args)
+	}
 	hasAdapter := slices.ContainsFunc(args, func(arg string) bool {
 		value, isLock := strings.CutPrefix(arg, "--lock=")
 		return isLock && namesAdapter.MatchString("--lock="+program.Quote(value))

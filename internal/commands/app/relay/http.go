@@ -54,14 +54,17 @@ func (r *Relay) serveHTTP(ctx context.Context, client net.Conn, hook Hook) {
 		in = in.WithContext(ctx) // like a late packet, the request arrives even if its client has given up
 		in.Body = io.NopCloser(io.MultiReader(bytes.NewReader(body), in.Body))
 		request := &Request{Method: in.Method, URL: in.URL, Header: in.Header, Body: body}
-		done := sync.OnceFunc(hook(ctx, request, nil))
+		done := sync.OnceValue(hook(ctx, request, nil))
 		defer done()
 		(&httputil.ReverseProxy{
 			Transport: transport, ErrorLog: silent,
 			Rewrite: func(p *httputil.ProxyRequest) { p.SetURL(target) },
 			ModifyResponse: func(reply *http.Response) error {
 				request.Status = reply.StatusCode
-				done()
+				if done() {
+					_ = reply.Body.Close() // the client gets no part of it
+					panic(http.ErrAbortHandler)
+				}
 				return nil
 			},
 		}).ServeHTTP(w, in)

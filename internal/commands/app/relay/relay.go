@@ -19,8 +19,8 @@ import (
 
 // Hook is called before a message goes to the service, and may wait. It gets either an HTTP request,
 // or the first bytes of another message. done is called when the service has answered, or the
-// connection has ended.
-type Hook func(ctx context.Context, request *Request, start []byte) (done func())
+// connection has ended. If it returns true, the connection breaks, and the client gets no reply.
+type Hook func(ctx context.Context, request *Request, start []byte) (done func() (breaks bool))
 
 // Relay listens on a port of this machine.
 type Relay struct {
@@ -94,7 +94,7 @@ func (r *Relay) serve(ctx context.Context, client net.Conn, hook Hook) {
 		r.serveHTTP(ctx, near, hook)
 		return
 	}
-	m := &messages{peeked: far, begin: func(start []byte) func() { return hook(ctx, nil, start) }}
+	m := &messages{peeked: far, begin: func(start []byte) func() bool { return hook(ctx, nil, start) }}
 	defer m.end()
 	outside.Splice(ctx, near, m)
 }
@@ -125,8 +125,8 @@ func (c *peeked) isHTTP() bool {
 // messages is a connection to a service that reports the start and the end of each message.
 type messages struct {
 	*peeked
-	begin func(start []byte) (done func())
-	done  atomic.Pointer[func()] // nil between two messages
+	begin func(start []byte) (done func() bool)
+	done  atomic.Pointer[func() bool] // nil between two messages
 }
 
 func (m *messages) Write(b []byte) (int, error) {
@@ -136,13 +136,17 @@ func (m *messages) Write(b []byte) (int, error) {
 	return m.peeked.Write(b)
 }
 
+var errBroken = errors.New("the hook breaks the connection")
+
 func (m *messages) Read(b []byte) (int, error) {
-	defer m.end()
-	return m.peeked.Read(b)
+	n, err := m.peeked.Read(b)
+	if m.end() {
+		return 0, errBroken
+	}
+	return n, err
 }
 
-func (m *messages) end() {
-	if done := m.done.Swap(nil); done != nil {
-		(*done)()
-	}
+func (m *messages) end() (breaks bool) {
+	done := m.done.Swap(nil)
+	return done != nil && (*done)()
 }

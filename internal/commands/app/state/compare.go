@@ -21,6 +21,7 @@ type Difference struct {
 	Place
 	Want, Got string
 	Count     bool // the value is a number of rows
+	Surplus   int  // for a number of rows, Got minus Want
 	Doubtful  bool // the difference may have a harmless cause
 
 	counted string // the column whose values were counted, if Place has none
@@ -174,7 +175,7 @@ func differences(want, got map[Place]value) (list []Difference) {
 		switch w, g := want[p], got[p]; {
 		case w == g:
 		case either.rows > 0:
-			list = append(list, Difference{Place: p, Want: strconv.Itoa(w.rows), Got: strconv.Itoa(g.rows), Count: true})
+			list = append(list, Difference{Place: p, Want: strconv.Itoa(w.rows), Got: strconv.Itoa(g.rows), Count: true, Surplus: g.rows - w.rows})
 		default:
 			list = append(list, Difference{Place: p, Want: cmp.Or(w.text, missing), Got: cmp.Or(g.text, missing)})
 		}

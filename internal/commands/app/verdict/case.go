@@ -1,8 +1,8 @@
 // Package verdict judges the rounds of "chaos app --twice". It is pure: it uses no server, lock or clock.
 //
-// It has one rule. The outcome of two overlapping copies must equal that of two serial copies, or that
+// The experiment Overlap has one rule. The outcome of two overlapping copies must equal that of two serial copies, or that
 // of one copy if the other was seen to be refused. If the refused copy may have done a prefix of its work,
-// there is no answer.
+// there is no answer. interruption.go has the rules of the other experiments.
 //
 // A difference is excused only by evidence from the rounds, by a type, or by the user's --ignore. A name,
 // a threshold, or something that was not seen may lead to no answer, but never to "no damage".
@@ -34,6 +34,10 @@ type Case struct {
 	Serial   []*Round // at least two
 	Attempts []*Attempt
 	Raised   *Raised `json:",omitempty"`
+	// Interruptions are the attempts of the experiments other than Overlap.
+	Interruptions []*Attempt `json:",omitempty"`
+	// HidesStatus is set if the command is a request that also exits with 0 after a server error.
+	HidesStatus bool `json:",omitempty"`
 }
 
 // Raised is the outcome of two serial copies after their only counter in Redis was raised by state.Skip.
@@ -48,6 +52,8 @@ type Raised struct {
 type Attempt struct {
 	At     Step
 	Rounds []*Round
+	// Fault is set only in Case.Interruptions. All replies are real there.
+	Fault Experiment `json:",omitempty"`
 }
 
 // Round is one run of two copies from the starting state.
@@ -67,6 +73,15 @@ type Round struct {
 	// Crossed means that the second copy stopped at the same step. First is how far the first copy came then.
 	Crossed bool     `json:",omitempty"`
 	First   Progress `json:",omitempty"`
+
+	// Effects are the writes and requests of the first copy, as their servers have executed them. An interruption has
+	// one of them as its step.
+	Effects []Step `json:",omitempty"`
+	// CheckFailsOnce is set if --check has failed after the first of two serial copies.
+	CheckFailsOnce bool `json:",omitempty"`
+	// Reran is set if the second copy ran after an interrupted first one. Survived is set if that could not be killed.
+	Reran    bool `json:",omitempty"`
+	Survived bool `json:",omitempty"`
 
 	Start state.State
 	// Between is the data before the second of two serial copies, or before the stopped copy goes on. Its
@@ -93,6 +108,8 @@ type Copy struct {
 	Ending, Report string
 	Summary        string // the last line, or the reason of a failure
 	Stdout, Tail   string // Tail has the last lines of both outputs
+	// Error is the reason of a failure, or else the last warning. Its private words are marked.
+	Error string `json:",omitempty"`
 }
 
 // Progress is how far one copy came while the other was stopped.
@@ -111,7 +128,7 @@ type Phase int
 const (
 	First   Phase = iota
 	Second        // after the first copy, or while it is stopped
-	Resumed       // after the stop
+	Resumed       // after the stop, or after the lost reply
 	Last          // after the stop of the second copy, in the crossed order
 	either        // after the stop, while both copies run; only in a prepared round
 )

@@ -11,6 +11,7 @@ import (
 
 	"lockchaos/internal/commands/app/state"
 	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/lists"
 )
 
 // The results of a stop.
@@ -23,21 +24,31 @@ const (
 
 // Stop is the result of one attempt.
 type Stop struct {
+	Fault       Experiment   `json:"fault"`
 	At          string       `json:"at"`
 	Crossed     bool         `json:"crossed,omitempty"` // as in Step
 	Result      string       `json:"result"`            // "no damage", "damage", "not reached" or "unclear"
 	Note        string       `json:"note,omitempty"`
 	Differences []Difference `json:"differences,omitempty"`
 	Outputs     []string     `json:"outputs,omitempty"` // the last lines of both copies
+
+	// Reran is set if an interrupted job ran again. Runs is the number of undisturbed runs with which its data was compared.
+	Reran bool `json:"reran,omitempty"`
+	Runs  int  `json:"runs,omitempty"`
+
+	// Damage may have a Cause, which is about the statement, command or request Write. Error is the job's own message.
+	Cause Cause  `json:"cause,omitempty"`
+	Write string `json:"write,omitempty"`
+	Error string `json:"error,omitempty"`
 }
 
 // Difference is a value that no serial order gives.
 type Difference struct {
 	What       string `json:"what"`
 	Serial     string `json:"serial"`
-	Overlapped string `json:"overlapped"`
+	Overlapped string `json:"overlapped"` // the value after the fault of any experiment
 
-	column string // as in Result.Varying; empty if the difference is not in one column
+	Column string `json:"column,omitempty"` // as in Result.Varying; empty if the difference is not in one column
 }
 
 // Result is the answer for a case. There is no damage only if Damaged is false, and Open is empty.
@@ -49,6 +60,10 @@ type Result struct {
 	Trusted []string // the repeated requests that count once, because the vendor promises that
 	Reads   []string // the requests that were not compared, because their method counts as a read
 	Open    []string // reasons why the absence of damage proves nothing
+	// Inconclusive has the experiments that prove nothing, also if another one has shown damage.
+	Inconclusive []Experiment
+	// Redelivered has the columns that a rerun has changed a second time, as the second of two serial copies does.
+	Redelivered []string
 }
 
 // Need is the round that an attempt needs next.
@@ -64,6 +79,7 @@ type judge struct {
 	*Case
 	Result
 	ignored func(name string) bool
+	skip    func(state.Place) bool // ignored, for a place
 	serial  *Round
 	// two and one have the data after two serial copies, and after the first.
 	two, one *state.Baseline
@@ -79,10 +95,10 @@ func newJudge(c *Case, ignored func(name string) bool) *judge {
 		ends, halves = append(ends, r.End), append(halves, r.Between)
 		j.usual[r.Copies[0].Ending], j.usual[r.Copies[1].Ending] = true, true
 	}
-	skip := func(p state.Place) bool {
+	j.skip = func(p state.Place) bool {
 		return len(c.Ignore) > 0 && slices.ContainsFunc([]string{p.String(), p.Table + " " + p.Column, p.Table + "." + p.Column}, ignored)
 	}
-	j.two, j.one = state.NewBaseline(j.serial.Start, ends, skip), state.NewBaseline(j.serial.Start, halves, skip)
+	j.two, j.one = state.NewBaseline(j.serial.Start, ends, j.skip), state.NewBaseline(j.serial.Start, halves, j.skip)
 	for _, a := range c.Attempts { // a copy may report its lost lock although its work is done
 		if r := a.Rounds[0]; a.At.Is(Lock, Release) && r.Stopped && len(j.unlikeTwo(r)) == 0 {
 			j.usual[r.Copies[0].Ending] = true
@@ -110,22 +126,51 @@ func Next(c *Case, a *Attempt, ignored func(name string) bool) (Stop, Need) {
 func Judge(c *Case, ignored func(name string) bool) Result {
 	j := newJudge(c, ignored)
 	j.Varying = j.two.Varying()
-	for _, a := range j.Attempts {
-		s, _ := j.attempt(a)
-		j.Stops, j.Damaged = append(j.Stops, s), j.Damaged || s.Result == Damage
-		for _, d := range s.Differences {
-			j.Varying = slices.DeleteFunc(j.Varying, func(name string) bool { return name == d.column })
+	var open []string
+	for _, fault := range Experiments {
+		j.Open = nil
+		if j.experiment(fault); len(j.Open) > 0 {
+			open, j.Inconclusive = lists.AppendNew(open, j.Open...), append(j.Inconclusive, fault)
 		}
 	}
-	j.reach()
+	j.Open = nil
+	if j.reach(); len(j.Open) > 0 {
+		j.Inconclusive = Experiments
+	}
+	j.Open = lists.AppendNew(open, j.Open...)
 	if j.Damaged {
 		j.Open = nil
 	}
 	return j.Result
 }
 
+// experiment judges the attempts of one experiment. Its damage outweighs its doubts.
+func (j *judge) experiment(fault Experiment) {
+	attempts, planned := j.Attempts, j.Planned
+	if fault != Overlap {
+		attempts, planned = lists.Where(j.Interruptions, func(a *Attempt) bool { return a.Fault == fault }), len(j.serial.Effects)
+	}
+	damaged := false
+	for _, a := range attempts {
+		s, _ := j.attempt(a)
+		j.Stops, damaged = append(j.Stops, s), damaged || s.Result == Damage
+		j.Varying = slices.DeleteFunc(j.Varying, func(name string) bool {
+			return s.Result == Damage && slices.ContainsFunc(s.Differences, func(d Difference) bool { return d.Column == name })
+		})
+	}
+	switch tried := lists.Count(attempts, func(a *Attempt) bool { return !a.At.Crossed }); {
+	case damaged:
+		j.Damaged, j.Open = true, nil
+	case tried > 0 && planned > tried:
+		j.doubt("chaos tested only %d of the %d steps of the experiment %s. Add --stops %[2]d.", tried, planned, fault)
+	}
+}
+
 // attempt judges one stop. A crossed order that did not happen never counts as free of damage.
 func (j *judge) attempt(a *Attempt) (Stop, Need) {
+	if a.Fault != "" {
+		return j.interruption(a)
+	}
 	s, need := j.rounds(a)
 	switch reason := a.Rounds[0].notCrossed(); {
 	case !a.At.Crossed || reason == "":
@@ -137,14 +182,16 @@ func (j *judge) attempt(a *Attempt) (Stop, Need) {
 	return s, need
 }
 
+const differentRuns = "The command behaves differently in each run. If it keeps data elsewhere, add --reset."
+
 // rounds judges the rounds of an attempt, whichever order they had.
 func (j *judge) rounds(a *Attempt) (Stop, Need) {
-	s, r := Stop{At: a.At.String(), Crossed: a.At.Crossed, Result: NoDamage}, a.Rounds[0]
+	s, r := Stop{Fault: Overlap, At: a.At.String(), Crossed: a.At.Crossed, Result: NoDamage}, a.Rounds[0]
 	switch {
 	case !r.Stopped:
 		s.Result = NotReached
 		if a.At.Is(Effect, FileLock) {
-			j.doubt("The command behaves differently in each run. If it keeps data elsewhere, add --reset.")
+			j.doubt(differentRuns)
 		}
 		return s, Nothing
 	case r.Copies[0].TimedOut || r.Copies[1].TimedOut:
@@ -153,7 +200,7 @@ func (j *judge) rounds(a *Attempt) (Stop, Need) {
 		return s, Nothing
 	}
 	j.waited(&s, r, a.At)
-	j.weighRequests(r)
+	j.weighRequests(r, j.serial.repeats)
 	for _, gap := range r.Gaps {
 		j.doubt("%s", gap)
 	}
@@ -184,13 +231,15 @@ func (j *judge) rounds(a *Attempt) (Stop, Need) {
 		return s, Repeat
 	}
 	s.Result, s.Differences, s.Outputs = Damage, shown, []string{r.Copies[0].Tail, r.Copies[1].Tail}
+	s.Error = j.errorOf(r, Overlap)
+	s.Cause, s.Write = j.causeOfOverlap(r)
 	return s, Nothing
 }
 
 // columns returns the names that leave some differences out.
 func columns(differences []Difference) (names []string) {
 	for _, d := range differences {
-		AddOnce(&names, cmp.Or(d.column, answers))
+		AddOnce(&names, cmp.Or(d.Column, answers))
 	}
 	return names
 }
@@ -245,10 +294,6 @@ func (j *judge) reach() {
 	}
 	if !j.CallsSeen && !j.ignored(Calls) {
 		uncovered("chaos cannot see the files and connections of the command, as in a container or under sudo. Add --check for them, or %s.", flag(Calls))
-	}
-	tried := slices.DeleteFunc(slices.Clone(j.Attempts), func(a *Attempt) bool { return a.At.Crossed })
-	if j.Planned > len(tried) && !j.Damaged {
-		j.doubt("chaos tested only %d of the %d points at which it can stop a copy. Add --stops %[2]d.", len(tried), j.Planned)
 	}
 	j.evidence(checked)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/commands/app/state"
+	"lockchaos/internal/text/redact"
 )
 
 // finding is a way in which an outcome is not, or may not be, that of a serial order.
@@ -74,9 +75,9 @@ func (j *judge) against(want reference, r *Round) (found []finding) {
 			j.note("%s is a fencing token: a refused write has used up a number.", name)
 			continue
 		case tokens[d.Place] == maybeDrawn:
-			f.doubt = name + " is higher after a refused write, as a fencing token would be."
+			f.doubt = short(f.column) + " is higher after a refused write, as a fencing token would be."
 		case d.Doubtful:
-			f.doubt = fmt.Sprintf("%s is %s, but %s when the copies run one after the other.", name, short(d.Got), short(d.Want))
+			f.doubt = fmt.Sprintf("%s is %s, but %s when the copies run one after the other.", short(f.column), redact.Message(short(d.Got)), redact.Message(short(d.Want)))
 		case want.Baseline == j.one && j.recordsFailure(r, d):
 			f = finding{column: d.Table, doubt: "A copy reported that it was refused, and then wrote to " + short(d.Table) + "."}
 		case want.Baseline == j.one && j.partlyDone(r, d):

@@ -7,18 +7,21 @@ import (
 // prepared returns a case in the form in which its rounds are compared. The record stays as it is.
 func (c *Case) prepared() *Case {
 	p := *c
-	p.Serial, p.Attempts = nil, nil
+	p.Serial, p.Attempts, p.Interruptions = nil, nil, nil
 	for _, r := range c.Serial {
 		p.Serial = append(p.Serial, r.prepared(Step{}))
 	}
 	for _, a := range c.Attempts {
 		p.Attempts = append(p.Attempts, a.prepared())
 	}
+	for _, a := range c.Interruptions {
+		p.Interruptions = append(p.Interruptions, a.prepared())
+	}
 	return &p
 }
 
 func (a *Attempt) prepared() *Attempt {
-	p := &Attempt{At: a.At}
+	p := &Attempt{At: a.At, Fault: a.Fault}
 	for _, r := range a.Rounds {
 		p.Rounds = append(p.Rounds, r.prepared(a.At))
 	}

@@ -102,14 +102,15 @@ func times(repeats []repeat, r repeat) int {
 	return len(slices.DeleteFunc(slices.Clone(repeats), func(other repeat) bool { return other != r }))
 }
 
-// weighRequests names each request of an overlapped round whose effect was not seen.
-func (j *judge) weighRequests(r *Round) {
+// weighRequests names each request of a disturbed round whose effect was not seen. usual are the repeats of an
+// undisturbed one.
+func (j *judge) weighRequests(r *Round, usual []repeat) {
 	for _, again := range r.repeats {
 		switch {
 		case j.ignored(again.name):
 		case again.field == "":
 			AddOnce(&j.Trusted, again.String())
-		case times(r.repeats, again) > times(j.serial.repeats, again):
+		case times(r.repeats, again) > times(usual, again):
 			j.doubt("%s was sent again with the same %s. That is harmless only if the service reads this field as an idempotency key. "+
 				"Add %s, and pass a --check command that lists the effects in your mock.", short(again.name), short(again.field), flag(again.name))
 		}

@@ -1,4 +1,4 @@
-package cli
+package appcall
 
 import (
 	"errors"
@@ -10,7 +10,7 @@ func TestAppNamesResetWithAnotherFlag(t *testing.T) {
 	for args, want := range map[string]bool{
 		"twice redis": true, "twice postgres": true, "twice redis reset": false, "twice": false, "redis": false,
 	} {
-		var o appOptions
+		var o Options
 		o.twice = strings.Contains(args, "twice")
 		if strings.Contains(args, "redis") {
 			o.servers.Redis = []string{"127.0.0.1:6379"}
