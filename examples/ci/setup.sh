@@ -15,6 +15,7 @@ fi
 packages=
 command -v redis-server >/dev/null || command -v valkey-server >/dev/null || packages="$packages redis-server"
 ls /usr/lib/*/faketime/libfaketimeMT.so.1 >/dev/null 2>&1 || packages="$packages libfaketime"
+! grep -qs '^apps:' locks/suite.yaml || ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || packages="$packages postgresql"
 python3 -c 'import ensurepip' 2>/dev/null || packages="$packages python3-venv"
 if [ -n "$packages" ]; then
 	sudo=

@@ -29,6 +29,7 @@ func TestAppRefuses(t *testing.T) {
 		{"--redis http://127.0.0.1 -- true", "http://127.0.0.1"},
 		{"--postgres mysql://127.0.0.1/shop -- true", "use host:port or a URL such as postgres://"},
 		{"--check true -- true", "--check needs --twice"},
+		{"--faults kill -- true", "--faults needs --twice"},
 		{"--twice --only expire -- true", "leave them out with --twice"},
 		{"--twice --serve {port} -- true", "both in --serve and in the command"},
 		{"--through 3306 -- true", "use NAME=host:port"},

@@ -59,7 +59,10 @@ var withValues = map[results.Kind][][]string{
 	results.KindExplore: {{"explore", "--lock", talkative, "--option", "pin=qz55xk", "--only", "contention,expire-before-request"}},
 	results.KindHammer:  {{"hammer", "--locks", dying + "," + talkative, "--faults", "pause", "--guard", "none", "--workers", "2", "--for", "4s"}},
 	results.KindVersus:  {{"versus", "--locks", dying, "--seeds", "0", "--ttl", "1s", "--jobs", "8"}},
-	results.KindApp:     {{"app", "--only", "expire", "--quiet", "1", "--", "env", "KEY=qz56xk", "sh", "job.sh", "qz57xk"}},
+	results.KindApp: {
+		{"app", "--only", "expire", "--quiet", "1", "--", "env", "KEY=qz56xk", "sh", "job.sh", "qz57xk"},
+		{"app", "--twice", "--faults", "kill", "--setup", "echo 'qz58xk'", "--env", "A=qz59xk{redis}", "--", "sh", "job.sh", "qz60xk"},
+	},
 	"": {
 		{"inventory", "code"}, {"advise", "payment"}, {"pauses", "--for", "1s"},
 		{"odds", "--ttl", "1s", "--rate", "1/min", "--work", "p50=40ms,p99=200ms", "--pauses", "6/h,p50=80ms,p99=400ms"},

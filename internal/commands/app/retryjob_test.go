@@ -12,7 +12,6 @@ import (
 	"uuid"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/redis/go-redis/v9"
 )
 
@@ -26,13 +25,13 @@ const retrySchema = `CREATE TABLE accounts (id int PRIMARY KEY, balance int, fen
 // retryJob is a job that meets lost replies and kills. The variable RETRY_JOB has its name, and may add "correct".
 type retryJob struct {
 	ctx     context.Context
-	db      *pgxpool.Pool
+	db      *pgx.Conn
 	store   *redis.Client
 	correct bool
 }
 
 func runRetryJob(ctx context.Context, words []string) error {
-	db, err := pgxpool.New(ctx, os.Getenv("DATABASE_URL"))
+	db, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL"))
 	if err != nil {
 		return err
 	}
@@ -50,6 +49,9 @@ func runRetryJob(ctx context.Context, words []string) error {
 			break
 		}
 		log.Print("the attempt failed: ", err)
+		if fresh, err := pgx.Connect(ctx, os.Getenv("DATABASE_URL")); err == nil {
+			j.db = fresh
+		}
 	}
 	return err
 }
