@@ -2,12 +2,13 @@ package app
 
 import (
 	"net"
+	"slices"
 	"sync/atomic"
 	"time"
 
+	"lockchaos/internal/commands/app/state"
 	"lockchaos/internal/commands/app/verdict"
 	"lockchaos/internal/sys/halfclose"
-	"lockchaos/internal/text/lazy"
 )
 
 // This file breaks a connection after its server has executed a write. The proxies of PostgreSQL and of other services
@@ -28,7 +29,7 @@ func (g *gate) aim(at verdict.Step) {
 
 // executed counts a write or a request of the first copy, whose reply the client does not have yet. mu is held.
 func (g *gate) executed(s verdict.Step, from *sender) (beforeBreak func()) {
-	isChecked := g.hasCheck && isRequestStep(s) // --check may show the effect of a request that is not compared
+	isChecked := g.hasCheck && slices.ContainsFunc(s.Tables, state.IsRequest) // --check may show the effect of a request that is not compared
 	if g.counts == nil || verdict.Phase(g.phase.Load()) != verdict.First || g.names.ignoreAll(s.Tables) && !isChecked {
 		return nil
 	}
@@ -47,13 +48,6 @@ func (g *gate) executed(s verdict.Step, from *sender) (beforeBreak func()) {
 		case <-g.ctx.Done():
 		}
 	}
-}
-
-var requestTable = lazy.Compile(`^[A-Z]+ /`)
-
-// isRequestStep reports whether a step is an HTTP request. Its table is then a method and a path.
-func isRequestStep(s verdict.Step) bool {
-	return len(s.Tables) == 1 && requestTable.MatchString(s.Tables[0])
 }
 
 // breakable is the connection of a client to Redis, which can withhold all further replies.

@@ -187,7 +187,14 @@ func (c *Comparison) untried() (text string) {
 func (c *Comparison) Conclusion() string {
 	switch c.Verdict {
 	case Damage:
-		stories := lists.Map(c.Damages(), func(s Stop) string { return s.story() + s.explanation() })
+		var stories, explained []string
+		for _, s := range c.Damages() {
+			story := s.story()
+			if mistake := string(s.Cause) + s.Write; s.Cause == "" || !slices.Contains(explained, mistake) {
+				story, explained = story+s.explanation(), append(explained, mistake)
+			}
+			stories = append(stories, story)
+		}
 		return "Damage: " + strings.Join(stories, " More damage: ") + c.untried()
 	case NoAnswer:
 		return "No answer: nothing was proved. " + c.reasons() + c.untried()

@@ -68,8 +68,7 @@ func (r *Result) value(request bool) verdict.Copy {
 		Failed: r.Failed, TimedOut: r.stopped > 0, Summary: shorten(cmp.Or(r.lastLine(), r.exit)), Stdout: r.stdout, Tail: lastLines(r.Output),
 		Ending: r.exit + " " + withoutRandomWords(successStatus.ReplaceAllString(r.lastLine(), "success")), Report: r.exit + withoutRandomWords(r.Output),
 	}
-	warnings := strings.TrimSpace(strings.TrimPrefix(r.Output, r.stdout))
-	message := warnings[strings.LastIndexByte(warnings, '\n')+1:]
+	message := r.warning()
 	if request {
 		c.Report, message = c.Ending+withoutRandomWords(r.stdout), r.lastLine()
 	}
@@ -78,6 +77,15 @@ func (r *Result) value(request bool) verdict.Copy {
 	}
 	c.Error = redact.Message(shorten(message))
 	return c
+}
+
+// warningLine matches a line that reports an error. Stack traces and continued messages are indented.
+var warningLine = lazy.Compile(`(?im)^(?:\S.*)?(?:err|exception|fail|warn|retry|again|lost|closed|reset).*`)
+
+// warning returns the last warning in the standard error, or "".
+func (r *Result) warning() string {
+	all := append([]string{""}, warningLine.FindAllString(strings.TrimPrefix(r.Output, r.stdout), -1)...)
+	return all[len(all)-1]
 }
 
 func (r *Result) lastLine() string {

@@ -4,10 +4,20 @@ import (
 	"maps"
 	"math"
 	"slices"
+
+	"lockchaos/internal/text/lazy"
 )
 
 // IsSize reports whether the difference is the number of all rows of its table.
 func (d Difference) IsSize() bool { return d.Row == sizeRow }
+
+// IsOrder reports whether the difference is the order of a list's entries.
+func (d Difference) IsOrder() bool { return d.Row == Only && d.Column == order }
+
+var requestTable = lazy.Compile(`^[A-Z]+ /`)
+
+// IsRequest reports whether a table has HTTP requests. Its name is then a method and a path.
+func IsRequest(table string) bool { return requestTable.MatchString(table) }
 
 // IsAhead reports whether a text is a time that has not come at the end of the run.
 func (e End) IsAhead(text string) bool {

@@ -33,7 +33,7 @@ func (r *Round) name(w Write) string {
 	return short(step.Text)
 }
 
-func (r *Round) isRequest(w Write) bool { return len(w.Tables) > 0 && isRequest(r, w.Tables[0]) }
+func (w Write) isData() bool { return !slices.ContainsFunc(w.Tables, state.IsRequest) }
 
 // touching returns the writes to the tables of some differences.
 func (all writes) touching(list []state.Difference) writes {
@@ -45,7 +45,7 @@ func (all writes) touching(list []state.Difference) writes {
 // causeOfOverlap returns the cause of the damage in an overlapped round, and the write that it is about.
 func (j *judge) causeOfOverlap(r *Round) (Cause, string) {
 	wrong := lists.Where(j.unlikeTwo(r), func(d state.Difference) bool { return !d.Doubtful })
-	extraRequests := lists.Where(wrong, func(d state.Difference) bool { return d.Surplus > 0 && isRequest(r, d.Table) })
+	extraRequests := lists.Where(wrong, func(d state.Difference) bool { return d.Surplus > 0 && state.IsRequest(d.Table) })
 	own, refusals := writes(r.Writes).in(First, Resumed), j.refusals(r)
 	if cause, request := keyCause(r, extraRequests); cause == ChangingKey {
 		return cause, request
@@ -55,14 +55,14 @@ func (j *judge) causeOfOverlap(r *Round) (Cause, string) {
 		switch early := own[:at].done().touching(extraRequests); {
 		case len(early) > 0:
 			return EarlyRequest, r.name(early[0])
-		case len(later.like(rejected)) == 0 && (len(later.where(func(w Write) bool { return !r.isRequest(w) })) > 0 || len(j.hiddenRefusals(r)) > 0) && len(own.touching(wrong).like(rejected)) > 0:
+		case len(later.like(rejected)) == 0 && (len(later.where(Write.isData)) > 0 || len(j.hiddenRefusals(r)) > 0) && len(own.touching(wrong).like(rejected)) > 0:
 			return IgnoredRejection, r.name(rejected)
 		}
 	}
 	if cause, request := keyCause(r, extraRequests); cause != "" {
 		return cause, request
 	}
-	late := own.in(Resumed).touching(wrong).where(func(w Write) bool { return w.Fate == Accepted && !r.isRequest(w) })
+	late := own.in(Resumed).touching(wrong).where(func(w Write) bool { return w.Fate == Accepted && w.isData() })
 	reads := func(phase Phase, table string) bool {
 		return slices.ContainsFunc(r.Steps, func(s Step) bool {
 			return s.Is(Read) && s.Phase == phase && (table == "" || slices.Contains(s.Tables, table))
@@ -84,7 +84,7 @@ func keyCause(r *Round, extra []state.Difference) (Cause, string) {
 			return q.Accepted && state.Among(d.Table, []string{q.Method + " " + q.Path})
 		})
 		hasKey := func(q state.Request) bool { header, _ := idempotencyKey(q); return header != "" }
-		if !slices.ContainsFunc(sent, hasKey) {
+		if len(sent) > 0 && !slices.ContainsFunc(sent, hasKey) {
 			return KeylessRequest, short(d.Table)
 		}
 		for i, q := range sent {
@@ -105,7 +105,7 @@ func keyOf(q state.Request) string {
 func (j *judge) causeOfInterruption(r *Round, at Step, damage []deviation) (Cause, string) {
 	var extraRequests, lostRequests, excess, missing []state.Difference
 	for _, d := range damage {
-		switch request := isRequest(j.serial, d.Table); {
+		switch request := state.IsRequest(d.Table); {
 		case request && d.Surplus > 0:
 			extraRequests = append(extraRequests, d.Difference)
 		case request:
@@ -116,9 +116,8 @@ func (j *judge) causeOfInterruption(r *Round, at Step, damage []deviation) (Caus
 			missing = append(missing, d.Difference)
 		}
 	}
-	isData := func(w Write) bool { return !j.serial.isRequest(w) }
 	before, retries := writes(r.Writes).in(First).done(), writes(r.Writes).in(Resumed).done()
-	committed, usual := before.where(isData), writes(j.serial.Writes).in(First).done()
+	committed, usual := before.where(Write.isData), writes(j.serial.Writes).in(First).done()
 	retried := retries.touching(excess).where(func(w Write) bool { return len(committed.like(w)) > 0 })
 	key, request := keyCause(r, extraRequests)
 	switch {
@@ -128,13 +127,13 @@ func (j *judge) causeOfInterruption(r *Round, at Step, damage []deviation) (Caus
 		return RetriedWrite, r.name(retried[0])
 	case key == ChangingKey, key != "" && !r.Reran:
 		return key, request
-	case len(before.touching(extraRequests)) > 0 && r.Reran && committed.lacks(usual.where(isData)):
+	case len(before.touching(extraRequests)) > 0 && r.Reran && committed.lacks(usual.where(Write.isData)):
 		return EarlyRequest, r.name(before.touching(extraRequests)[0])
 	case len(lostRequests) > 0 && len(committed) > 0 && len(missing) == 0:
 		return LostRequest, short(lostRequests[0].Table)
-	case len(missing) > 0 && !r.Reran && len(retries) == 0 && len(writes(r.Writes).in(Resumed)) == 0 && !r.readsIn(Resumed):
+	case len(missing) > 0 && !r.Reran && len(writes(r.Writes).in(Resumed)) == 0 && !r.readsIn(Resumed):
 		return SwallowedError, short(at.Text)
-	case len(missing)+len(excess) > 0 && len(committed) > 0 && committed.lacks(usual.where(isData)):
+	case len(missing)+len(excess) > 0 && len(committed) > 0 && committed.lacks(usual.where(Write.isData)):
 		return SplitCommit, r.name(committed[len(committed)-1])
 	}
 	return key, request

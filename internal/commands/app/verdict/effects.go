@@ -34,7 +34,9 @@ func (j *judge) deviations(r *Round, want rightRuns) (found []deviation) {
 	}
 	for _, p := range want.Opaque(r.Start, r.End.State) {
 		d := state.Difference{Place: p, Want: "varies", Got: "varies"}
-		if p.Table != CheckTable && !isRequest(r, p.Table) && len(writes(r.Writes).to(p.Table).done()) != len(want.writes.to(p.Table).done()) {
+		got := writes(r.Writes).to(p.Table).done()
+		areCounted := state.IsRequest(p.Table) || p.Row == "" && len(got.classes()) == 1 // each write makes a row of its own
+		if p.Table != CheckTable && !areCounted && len(got) != len(want.writes.to(p.Table).done()) {
 			found = append(found, deviation{Difference: d, doubt: ifHarmless(d.ColumnName(), "was written another number of times, but it cannot be compared: it also differs between undisturbed runs")})
 		}
 	}
@@ -46,8 +48,8 @@ func ifHarmless(name, what string) string {
 	return fmt.Sprintf("%s %s. Add %s if that is harmless, or if your --check fails on damage there.", short(name), what, flag(name))
 }
 
-func isRequest(r *Round, table string) bool {
-	return slices.ContainsFunc(r.End.Requests, func(q state.Request) bool { return state.Among(table, []string{q.Method + " " + q.Path}) })
+func (all writes) classes() []string {
+	return lists.Distinct(lists.Map(all, func(w Write) string { return w.Class }))
 }
 
 // effects explains the differences between one round and one right outcome.
@@ -153,8 +155,8 @@ func (e effects) whyHarmlessRows(d state.Difference) string {
 	isNovel := func(table string) bool {
 		return e.want.HasNovelRow(table, e.round.End.State, e.serial.Start, e.serial.Between.State, e.serial.End.State)
 	}
-	isOtherRequest := func(o state.Difference) bool { return isRequest(e.round, o.Table) && e.isUnknownTable(o.Table) }
-	switch request := isRequest(e.round, d.Table); {
+	isOtherRequest := func(o state.Difference) bool { return state.IsRequest(o.Table) && e.isUnknownTable(o.Table) }
+	switch request := state.IsRequest(d.Table); {
 	case request && d.Surplus > 0 && d.Surplus <= identicalRequests(e.round, d.Table):
 		return "was sent again unchanged and without an idempotency key, which only the service can make harmless"
 	case request && d.Surplus > 0 && slices.ContainsFunc(e.all, isOtherRequest):
@@ -195,7 +197,7 @@ func isSameRequest(a, b state.Request) bool {
 // countsRuns reports whether a job adds a row or 1 to a table even if it skips its work.
 func (e effects) countsRuns(d state.Difference) bool {
 	first, second := writes(e.serial.Writes).in(First), writes(e.serial.Writes).in(Second)
-	if isRequest(e.round, d.Table) || !second.lacks(first.done()) || len(second.to(d.Table).done()) == 0 {
+	if state.IsRequest(d.Table) || !second.lacks(first.done()) || len(second.to(d.Table).done()) == 0 {
 		return false
 	}
 	step := byPlace(e.want.Changes(e.serial.Between.State, e.serial.End.State))[d.Place]
@@ -234,7 +236,7 @@ func (e effects) mayBeOutbox(d state.Difference) bool {
 	steps := writes(e.serial.Writes).in(First).to(d.Table).done()
 	before, left := e.round.Start[d.Table], e.round.End.State[d.Table]
 	grew := left != nil && (before == nil || len(left.Rows) > len(before.Rows))
-	if !grew || isRequest(e.round, d.Table) || len(lists.Distinct(lists.Map(steps, func(w Write) string { return w.Class }))) < 2 || e.isExcess(d) && d.IsSize() {
+	if !grew || state.IsRequest(d.Table) || len(steps.classes()) < 2 || e.isExcess(d) && d.IsSize() {
 		return false
 	}
 	isDone := func(p state.Place) bool {

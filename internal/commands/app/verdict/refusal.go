@@ -55,7 +55,7 @@ func (j *judge) hiddenRefusals(r *Round) writes {
 	}
 	taken := j.one.Compare(state.End{State: j.serial.Start, Began: j.serial.Between.Began, Ended: j.serial.Between.Ended})
 	missing := slices.DeleteFunc(j.unlikeTwo(r), func(d state.Difference) bool { return len(late.to(d.Table)) == 0 })
-	missing = slices.DeleteFunc(missing, func(d state.Difference) bool { return d.Count })
+	missing = slices.DeleteFunc(missing, func(d state.Difference) bool { return d.Count || d.IsOrder() })
 	waiting := len(missing) > 0 && !slices.ContainsFunc(missing, func(d state.Difference) bool { return hasRow(taken, d) })
 	if waiting && j.Servers == 0 {
 		return nil
