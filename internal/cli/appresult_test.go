@@ -39,7 +39,7 @@ func TestAJobIsGuardedPackedAndReplayed(t *testing.T) {
 	contains(t, "the trend", u.output(false, "report", "results/runs", "--trend"), "application credit")
 
 	u.must("chaos report results/runs --copy upload/runs")
-	u.chaos("compare", "before", "upload/runs", "--fail-on", "new", "--save", "upload/failures").expect(t, results.ExitUnexpected, "application credit", "a lost reply", "upload/failures")
+	u.chaos("compare", "before", "upload/runs", "--fail-on", "new", "--save", "upload/failures").expect(t, results.ExitUnexpected, `application "credit"`, "a lost reply", "upload/failures")
 	u.eachFile("upload", func(name string, data []byte) {
 		if expectNoSecretIn(t, name, data); strings.Contains(string(unpacked(data)), `"4761"`) || strings.Contains(string(unpacked(data)), " 4761 ") || strings.Contains(string(data), ">4761<") {
 			t.Errorf("%s has a value of the data", name)

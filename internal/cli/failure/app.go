@@ -21,7 +21,6 @@ import (
 	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/nearest"
 	"lockchaos/internal/text/plural"
-	"lockchaos/internal/text/program"
 	"lockchaos/internal/text/redact"
 )
 
@@ -117,8 +116,8 @@ func PackApp(ctx context.Context, dir, fault string, extras Extras) (*Packed, er
 func notesOfApp(packed, whole *app.Comparison) []string {
 	fault := packed.Stops[0].Fault
 	all := []string{
-		fmt.Sprintf("A replay repeats the experiment %s of: %s", fault, program.Line(append([]string{"chaos"}, packed.Call...))),
-		"Of your application's data, the file has only the values that differ. It has none of your environment variables.",
+		fmt.Sprintf("A replay repeats the experiment %s of: %s", fault, packed.CallLine()),
+		"Of your application's data, the file has at most the values that differ. It has none of your environment variables.",
 	}
 	if slices.ContainsFunc(packed.Call, func(arg string) bool { return strings.Contains(arg, redact.Mark) }) {
 		all = append(all, "The file lacks the values of your commands, so a replay needs --value. To pack the values, add --show-values.")

@@ -209,6 +209,25 @@ var methods = map[verdict.Experiment]string{
 	verdict.Kill: "kill: the job or its server was killed just after a write or a request. chaos expired its locks in Redis, and the job ran again.",
 }
 
+// CallLine returns the redacted call as a user would type it.
+func (c *Comparison) CallLine() string {
+	call := redact.Call(c.Call)
+	words := []string{"chaos"}
+	for i, arg := range call {
+		switch flag, value, hasValue := strings.Cut(arg, "="); {
+		case arg == "--":
+			return strings.Join(append(words, program.Line(call[i:])), " ")
+		case arg == "--twice=true":
+			words = append(words, flag)
+		case hasValue:
+			words = append(words, program.Quote(flag), program.Quote(value))
+		default:
+			words = append(words, program.Quote(arg))
+		}
+	}
+	return strings.Join(words, " ")
+}
+
 // origin says how the test was called, and at which commit.
 func (c *Comparison) origin() []document.Block {
 	if c.Call == nil {
@@ -219,7 +238,7 @@ func (c *Comparison) origin() []document.Block {
 		commit = "The test ran at the commit " + c.Commit + map[bool]string{false: ".", true: ", with uncommitted changes."}[c.Dirty]
 	}
 	return []document.Block{
-		document.Code{Label: "the test", Text: program.Line(append([]string{"chaos"}, redact.Call(c.Call)...))},
+		document.Code{Label: "the test", Text: c.CallLine()},
 		document.Paragraph{Text: commit + " Its environment variables were not recorded.", Style: document.Aside},
 	}
 }
