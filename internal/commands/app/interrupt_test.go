@@ -88,6 +88,17 @@ func TestInterruptionNeedsEachStepAndARepeat(t *testing.T) {
 	}
 }
 
+func TestAJobThatExitsWithZeroMustNameItsError(t *testing.T) {
+	for said, want := range map[string]Verdict{"error: connection lost": NoDamage, "done after a retry": NoAnswer} {
+		rounds := decode[*verdict.Case](t, recorded(t, "lost-reply booking correct"))
+		r := rounds.Interruptions[0].Rounds[0]
+		r.Copies[0], r.End.State, r.End.Requests = verdict.Copy{Ending: said, Summary: said, Stdout: said}, r.Start, nil
+		if got := compare(rounds); got.Verdict != want {
+			t.Errorf("%s: want %s: %s", said, want, printed(got))
+		}
+	}
+}
+
 // A check of an earlier release may expect the data of two runs.
 func TestCheckThatFailsAfterOneRunAccusesNobody(t *testing.T) {
 	for failsOnce, want := range map[bool]Verdict{true: NoDamage, false: Damage} {

@@ -315,7 +315,7 @@ func (c *contest) playStops(ctx context.Context, fault verdict.Experiment, out i
 		if len(s.Differences) > 0 {
 			show(out, c.Columns, s.differences(2*maxListed, shorten))
 		}
-		if s.Result == verdict.Damage {
+		if hangs := fault != verdict.Overlap && played[i].value().TimedOut(); hangs || s.Result == verdict.Damage { // each further step may hang as long
 			break
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lockchaos/internal/commands/app/state"
+	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/lists"
 )
 
@@ -40,8 +41,10 @@ func Left(c *Case, r *Round, ignored func(name string) bool) Leftover {
 
 // Succeeded reports whether a copy has told its caller that its work is done. It needs two serial rounds.
 func (c *Case) Succeeded(got Copy, ignored func(name string) bool) bool {
-	first, second := c.Serial[0].Copies[0], c.Serial[0].Copies[1]
-	return !got.Failed && (!c.hasSteadyEnding() || ignored(answers) || got.Ending == first.Ending || got.Ending == second.Ending)
+	usual := c.Serial[0].Copies
+	hasSteadyReply := c.Servers > 0 && usual[0].Report == c.Serial[1].Copies[0].Report // its status may be in any line
+	isUsual := slices.ContainsFunc(usual[:], func(u Copy) bool { return got.Ending == u.Ending && (!hasSteadyReply || got.Report == u.Report) })
+	return !got.Failed && (isUsual || !c.hasSteadyEnding() || ignored(answers))
 }
 
 func (c *Case) hasSteadyEnding() bool {
@@ -93,7 +96,7 @@ func (j *judge) interruption(a *Attempt) (Stop, Need) {
 		s.Result = NotReached
 		j.doubt(differentRuns)
 		return s, Nothing
-	case r.Copies[0].TimedOut || r.Copies[1].TimedOut:
+	case r.TimedOut():
 		s.Result, s.Note = Unclear, "the job did not end"
 		j.doubt("The job did not end in time after the fault %s. Raise --timeout, unless the job hangs on its broken connection.", a.Fault)
 		return s, Nothing
@@ -110,6 +113,10 @@ func (j *judge) interruption(a *Attempt) (Stop, Need) {
 	j.weighCheck()
 	s.Reran, s.Note = r.Reran, j.ending(a.Fault, r)
 	if !r.Reran && !j.Succeeded(r.Copies[0], j.ignored) && j.isUntouched(r) {
+		if !j.admitsFailure(r.Copies[0]) {
+			s.Result = Unclear
+			j.doubt("After a lost reply, the job did no work, but exited with 0 and named no error. Make it exit with an error then. For curl, add --fail.")
+		}
 		return s, Nothing
 	}
 	want, found := j.closest(r)
@@ -143,6 +150,23 @@ func (j *judge) interruption(a *Attempt) (Stop, Need) {
 	s.Cause, s.Write = j.causeOfInterruption(r, a.At, damage)
 	return s, Nothing
 }
+
+// failureWord matches the output of a job that reports a failure.
+var failureWord = lazy.Compile(`(?i)err|fail|exception|unavailable|lost|closed|reset|terminat|abort|refus|\bEOF\b|try again|g[ai]ve up|roll(ed )?back|cannot|could not|unable|\b[45]\d\d\b`)
+
+// admitsFailure reports whether a copy with an unusual ending has told its caller of a failure, and not only of a retry.
+func (j *judge) admitsFailure(c Copy) bool {
+	said := c.Summary
+	if j.Servers > 0 { // curl prints its progress, with any number, to the standard error
+		said = c.Stdout
+	} else if strings.TrimSpace(c.Stdout) == "" {
+		said = c.Tail
+	}
+	return c.Failed || failureWord.MatchString(said)
+}
+
+// TimedOut reports whether a copy was stopped at its time limit.
+func (r *Round) TimedOut() bool { return r.Copies[0].TimedOut || r.Copies[1].TimedOut }
 
 func (d deviation) shown() Difference { return Difference{d.String(), d.Want, d.Got, d.ColumnName()} }
 

@@ -161,7 +161,7 @@ func (j *judge) experiment(fault Experiment) {
 	switch tried := lists.Count(attempts, func(a *Attempt) bool { return !a.At.Crossed }); {
 	case damaged:
 		j.Damaged, j.Open = true, nil
-	case tried > 0 && planned > tried:
+	case tried > 0 && planned > tried && (fault == Overlap || !attempts[tried-1].Rounds[0].TimedOut()):
 		j.doubt("chaos tested only %d of the %d steps of the experiment %s. Add --stops %[2]d.", tried, planned, fault)
 	}
 }
@@ -194,7 +194,7 @@ func (j *judge) rounds(a *Attempt) (Stop, Need) {
 			j.doubt(differentRuns)
 		}
 		return s, Nothing
-	case r.Copies[0].TimedOut || r.Copies[1].TimedOut:
+	case r.TimedOut():
 		s.Result = Unclear
 		j.doubt("A copy did not end in time. Raise --timeout.")
 		return s, Nothing

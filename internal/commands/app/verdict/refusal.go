@@ -55,9 +55,12 @@ func (j *judge) hiddenRefusals(r *Round) writes {
 	}
 	taken := j.one.Compare(state.End{State: j.serial.Start, Began: j.serial.Between.Began, Ended: j.serial.Between.Ended})
 	missing := slices.DeleteFunc(j.unlikeTwo(r), func(d state.Difference) bool { return len(late.to(d.Table)) == 0 })
+	isQueued := slices.ContainsFunc(missing, func(d state.Difference) bool { // a job removes an entry, and the next one is still there
+		return d.Surplus > 0 && slices.ContainsFunc(taken, func(t state.Difference) bool { return t.Place == d.Place && t.Surplus > 0 })
+	})
 	missing = slices.DeleteFunc(missing, func(d state.Difference) bool { return d.Count || d.IsOrder() })
 	waiting := len(missing) > 0 && !slices.ContainsFunc(missing, func(d state.Difference) bool { return hasRow(taken, d) })
-	if waiting && j.Servers == 0 {
+	if (waiting || isQueued && len(missing) == 0) && j.Servers == 0 {
 		return nil
 	}
 	return late

@@ -69,8 +69,9 @@ func (e effects) drawnNumber(d state.Difference, sequences []state.Difference) d
 
 // isCompared reports whether a write has a column in a comparison, as the check of a fencing token does.
 func (e effects) isCompared(p state.Place) bool {
-	return p.Column != "" && slices.ContainsFunc(writes(e.serial.Writes).to(p.Table), func(w Write) bool {
-		compares, _ := regexp.MatchString(`(?i)\b`+regexp.QuoteMeta(p.Column)+`"? ?<[^>]`, w.Class) // a binary name does not match
+	column := regexp.QuoteMeta(p.Column)
+	return column != "" && slices.ContainsFunc(writes(e.serial.Writes).to(p.Table), func(w Write) bool {
+		compares, _ := regexp.MatchString(`(?i)\b`+column+`"? ?<[^>]|[^<]>=? ?(?:\w+\.)?"?`+column+`\b`, w.Class) // a binary name does not match
 		return compares
 	})
 }
