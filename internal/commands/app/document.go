@@ -250,7 +250,7 @@ func (c *Comparison) document() document.Document {
 	stops := document.List{IsNumbered: true}
 	for _, s := range c.Stops {
 		step := fmt.Sprintf("%s, %s", s.Fault, s.At)
-		stops.Items = append(stops.Items, document.Item{Text: s.Result + ": " + step, Parts: []string{s.Note}})
+		stops.Items = append(stops.Items, document.Item{Text: s.Result + ": " + step, Parts: lists.NonZero(s.Note)})
 		if len(s.Differences) > 0 {
 			blocks = append(blocks, document.Details{Summary: prose.Capital(s.Result) + ": " + step, Blocks: []document.Block{s.differences(math.MaxInt, strings.TrimSpace), s.outputs()}})
 		}

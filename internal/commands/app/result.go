@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/page"
 	"lockchaos/internal/text/input"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/redact"
 )
 
@@ -83,19 +85,22 @@ func (c *Comparison) describe() (*results.Result, error) {
 	}
 	d := Heading(c.Command, true)
 	redact.Call(c.Call) // it learns the values
+	for _, fault := range append(lists.Map(c.Stops, func(s Stop) verdict.Experiment { return s.Fault }), c.Faults...) {
+		if checkNames[fault] == "" {
+			return nil, fmt.Errorf("fault %q: expected one of %q", fault, verdict.Experiments)
+		}
+	}
 	for _, fault := range c.Faults {
 		check := results.Check{Name: checkNames[fault], Status: results.Passed}
 		// Stops are no checks of their own, because their names have values that differ in each call.
 		switch damage := c.DamageIn(fault); {
-		case check.Name == "":
-			return nil, fmt.Errorf("faults: %q is no experiment", fault)
 		case damage != nil:
 			check.Status, check.Words = results.Failed, "damage at the stop "+shorten(damage.At)+"."+damage.explanation()
 			if c.Call != nil {
 				check.Run, check.Incident = ".", string(fault)
 			}
 		case slices.Contains(c.Inconclusive, fault):
-			check.Status, check.Words = results.Unanswered, c.reasons()
+			check.Status, check.Words = results.Unanswered, cmp.Or(c.reasons(), "a step is unclear, see the report")
 		}
 		d.Checks = append(d.Checks, check)
 	}

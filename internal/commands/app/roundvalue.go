@@ -75,9 +75,12 @@ func (r *Result) value(request bool) verdict.Copy {
 	if r.Failed {
 		message = r.Failure()
 	}
-	c.Error = redact.Message(shorten(message))
+	c.Error = redact.Message(shorten(logTime.ReplaceAllString(message, "")))
 	return c
 }
+
+// logTime matches the time at the start of a line of a log.
+var logTime = lazy.Compile(`^\[?\d{4}[-/]\d\d[-/]\d\d[ T][\d:.,]+\S*\s+`)
 
 // warningLine matches a line that reports an error. Stack traces and continued messages are indented.
 var warningLine = lazy.Compile(`(?im)^(?:\S.*)?(?:err|exception|fail|warn|retry|again|lost|closed|reset).*`)

@@ -119,7 +119,7 @@ func pathPattern(path string) string {
 
 // relayed returns the hook for one connection to a service.
 func (o *observer) relayed(name string, from *sender) relay.Hook {
-	return func(ctx context.Context, request *relay.Request, start []byte) func() bool {
+	return func(ctx context.Context, request *relay.Request, start []byte) relay.Done {
 		o.seen.Add(1)
 		w := &Write{Text: unreadable + name, service: name, from: from, opaque: request == nil}
 		if request != nil {
@@ -140,7 +140,7 @@ func (o *observer) relayed(name string, from *sender) relay.Hook {
 		o.mu.Lock()
 		defer o.mu.Unlock()
 		replied := o.request()
-		record := func() (beforeBreak func()) {
+		record := func(hasReply bool) (beforeBreak func()) {
 			o.mu.Lock()
 			defer o.mu.Unlock()
 			replied()
@@ -151,10 +151,13 @@ func (o *observer) relayed(name string, from *sender) relay.Hook {
 			if request != nil && o.job {
 				o.requests = append(o.requests, *request)
 			}
+			if !hasReply { // a client's farewell has none that could be lost
+				return nil
+			}
 			return o.user.executed(step, from)
 		}
-		return func() bool {
-			beforeBreak := record()
+		return func(hasReply bool) bool {
+			beforeBreak := record(hasReply)
 			if beforeBreak != nil {
 				beforeBreak()
 			}

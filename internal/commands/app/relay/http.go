@@ -54,7 +54,8 @@ func (r *Relay) serveHTTP(ctx context.Context, client net.Conn, hook Hook) {
 		in = in.WithContext(ctx) // like a late packet, the request arrives even if its client has given up
 		in.Body = io.NopCloser(io.MultiReader(bytes.NewReader(body), in.Body))
 		request := &Request{Method: in.Method, URL: in.URL, Header: in.Header, Body: body}
-		done := sync.OnceValue(hook(ctx, request, nil))
+		report := hook(ctx, request, nil)
+		done := sync.OnceValue(func() bool { return report(request.Status != 0) })
 		defer done()
 		(&httputil.ReverseProxy{
 			Transport: transport, ErrorLog: silent,

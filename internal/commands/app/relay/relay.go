@@ -19,8 +19,11 @@ import (
 
 // Hook is called before a message goes to the service, and may wait. It gets either an HTTP request,
 // or the first bytes of another message. done is called when the service has answered, or the
-// connection has ended. If it returns true, the connection breaks, and the client gets no reply.
-type Hook func(ctx context.Context, request *Request, start []byte) (done func() (breaks bool))
+// connection has ended. If done returns true for a reply, the connection breaks, and the client gets no part of it.
+type Hook func(ctx context.Context, request *Request, start []byte) (done Done)
+
+// Done is the result of a Hook.
+type Done func(hasReply bool) (breaks bool)
 
 // Relay listens on a port of this machine.
 type Relay struct {
@@ -94,8 +97,8 @@ func (r *Relay) serve(ctx context.Context, client net.Conn, hook Hook) {
 		r.serveHTTP(ctx, near, hook)
 		return
 	}
-	m := &messages{peeked: far, begin: func(start []byte) func() bool { return hook(ctx, nil, start) }}
-	defer m.end()
+	m := &messages{peeked: far, begin: func(start []byte) Done { return hook(ctx, nil, start) }}
+	defer m.end(false)
 	outside.Splice(ctx, near, m)
 }
 
@@ -125,8 +128,8 @@ func (c *peeked) isHTTP() bool {
 // messages is a connection to a service that reports the start and the end of each message.
 type messages struct {
 	*peeked
-	begin func(start []byte) (done func() bool)
-	done  atomic.Pointer[func() bool] // nil between two messages
+	begin func(start []byte) Done
+	done  atomic.Pointer[Done] // nil between two messages
 }
 
 func (m *messages) Write(b []byte) (int, error) {
@@ -140,13 +143,13 @@ var errBroken = errors.New("the hook breaks the connection")
 
 func (m *messages) Read(b []byte) (int, error) {
 	n, err := m.peeked.Read(b)
-	if m.end() {
+	if m.end(n > 0) {
 		return 0, errBroken
 	}
 	return n, err
 }
 
-func (m *messages) end() (breaks bool) {
+func (m *messages) end(hasReply bool) (breaks bool) {
 	done := m.done.Swap(nil)
-	return done != nil && (*done)()
+	return done != nil && (*done)(hasReply)
 }

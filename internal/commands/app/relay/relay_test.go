@@ -21,8 +21,8 @@ func TestRequests(t *testing.T) {
 	defer service.Close()
 	addr, seen := service.Listener.Addr().String(), make(chan *Request, 1)
 	r, err := Open(t.Context(), "127.0.0.1", addr, false, func(net.Addr) Hook {
-		return func(_ context.Context, r *Request, _ []byte) func() bool {
-			return func() bool { seen <- r; return false }
+		return func(_ context.Context, r *Request, _ []byte) Done {
+			return func(bool) bool { seen <- r; return false }
 		}
 	})
 	if err != nil {
