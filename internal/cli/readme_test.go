@@ -30,6 +30,8 @@ var specialSteps = map[string]struct {
 
 	// This takes ten minutes, so we only parse its flags.
 	"hammer --lock redis-py@5.2.1 --nodes managed,sentinel --ttl 5m --work p50=90s,p99=180s --workers 24 --keys 800 --assume jobs=8/min": {flags: "--help"},
+	// This needs the reader's own job.
+	`app --twice --setup "python3 migrate.py" -- python3 ship.py --order 7`: {flags: "--help"},
 }
 
 // A reader can type the commands of the README and then those of the tutorial, in one folder.
@@ -72,7 +74,8 @@ func TestTheCommandsOfTheFAQ(t *testing.T) {
 func tryExample(t *testing.T, dir, args, shown string) {
 	t.Helper()
 	step := specialSteps[args]
-	c := command(t, strings.Fields(args+" "+step.flags)...)
+	ours, _, _ := strings.Cut(args, " -- ") // the flags must not become those of the reader's command
+	c := command(t, strings.Fields(ours+" "+step.flags)...)
 	c.cmd.Dir = dir
 	if code := c.run(t); code != step.code {
 		t.Fatalf("chaos %s: exit code %d, expected %d\n%s%s", args, code, step.code, &c.out, &c.errOut)
