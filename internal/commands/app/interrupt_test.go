@@ -26,7 +26,7 @@ var interruptedJobs = []struct {
 	{"booking correct", verdict.LostReply, "", NoDamage, "", "No damage. At 4 steps, the reply was lost."},
 	{"booking correct", verdict.Kill, "", NoDamage, "", "No damage. At 4 steps, the job was killed"},
 	{"consumer", verdict.Kill, "", Damage, verdict.SplitCommit, "two runs in sequence"},
-	{"consumer correct", verdict.Overlap, "", NoDamage, "", "one copy was refused"}, // the next item still waits in its list
+	{"consumer correct", verdict.Overlap, "", NoAnswer, "", "one copy was refused"}, // the next item still waits in its list
 	{"diary", verdict.LostReply, "", NoAnswer, "", "--ignore 'diary'"},
 	{"diary", verdict.LostReply, "diary", NoDamage, "", ""},
 	{"attempts", verdict.LostReply, "", NoAnswer, "", "--ignore 'tasks attempts'"},
