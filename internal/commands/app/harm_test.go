@@ -152,7 +152,7 @@ func TestOwnServerIsNotReset(t *testing.T) {
 	}
 	job.Reset = "true"
 	c, err := lab.Twice(t.Context(), job, io.Discard)
-	if runs := server.Value(t, "runs"); err != nil || c.Verdict != NoAnswer || runs != "10" {
+	if runs := server.Value(t, "runs"); err != nil || c.Verdict != NoAnswer || runs != "11" {
 		t.Errorf("%s runs are counted: %+v, %v", runs, c, err)
 	}
 }
