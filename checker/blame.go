@@ -80,7 +80,7 @@ var blames = map[string]map[circumstance]string{
 	StaleHolder:     {plain: BlameHolder, leaseCut: BlameLibrary, removedUnasked: BlameClient, entriesLost: BlameService, leaseReused: BlameService, rolledBack: BlameService},
 	StaleWrite:      {plain: BlameResource, unrecorded: BlameUnknown, counterLost: BlameService, tokenApart: BlameLibrary},
 	LostUpdate:      {plain: BlameResource, unrecorded: BlameUnknown, guarded: BlameGuard, unledgered: BlameResource},
-	RepeatedJob:     {plain: BlameHolder, guarded: BlameGuard},
+	RepeatedJob:     {plain: BlameResource, guarded: BlameGuard},
 	LostJob:         {plain: BlameResource},
 	SharedOwner:     {plain: BlameLibrary, ownerElsewhere: BlameUnknown},
 	LongLease:       {plain: BlameLibrary, leaseElsewhere: BlameUnknown},

@@ -127,7 +127,7 @@ func (a *Answer) Document() document.Document {
 	if a.EnoughIf != "" {
 		remarks = append(remarks, fmt.Sprintf(`This command assumes that %s, so it reports "no damage, but %s".`, a.EnoughIf, a.Finding))
 	}
-	remarks = append(append(remarks, a.Unmeasured...), "chaos pauses the holder on purpose, so the runs show only that the damage is possible. To estimate how often it happens, run `./chaos odds`.")
+	remarks = append(append(remarks, a.Unmeasured...), "chaos pauses the holder on purpose, so the runs show only that the damage is possible. To estimate how often it happens, see `./chaos odds --help`.")
 	if a.Where == worlds[scenario.Simulation] {
 		remarks = append(remarks, "The lock library is real, and the servers are simulated. `--on local` uses real servers.")
 	}

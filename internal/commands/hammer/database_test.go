@@ -39,6 +39,9 @@ func TestOnlyAnIdempotencyKeySurvivesALostReply(t *testing.T) {
 		}
 	}
 	page := written(t, c, "html", "")
+	if d := c.Describe(); d.Answer != "After faults of its database, our test counter added 3 jobs twice." || !strings.Contains(d.Checks[0].Words, "1 job twice") {
+		t.Errorf("the summary hides the damage: %s %+v", d.Answer, d.Checks[0])
+	}
 	for _, words := range []string{"A lock does not prevent a repeated job", `href="#db-lost-reply-guard-1"`, `id="db-lost-reply-guard-1"`, "did one job twice"} {
 		if !strings.Contains(page, words) {
 			t.Errorf("the page lacks %q", words)
@@ -66,6 +69,14 @@ func TestNoGuardIsAdvisedThatAddedAJobTwice(t *testing.T) {
 	if text := said(t, c); strings.Contains(text, "Protect the data") {
 		t.Error(text)
 	}
+}
+
+func TestAKeyThatMetNoFaultOfTheDatabaseSaysSo(t *testing.T) {
+	t.Parallel()
+	o := options(5*time.Second, "pause", "single")
+	o.Guards.Value = []string{workload.IdempotencyKey}
+	c, _ := simulated(t, o, nil)
+	expect(t, c, 0, "Not tested: db-lost-reply, db-restart, db-failover and side effects")
 }
 
 func TestTheDefaultTestOfTheCounterHasALostReply(t *testing.T) {
@@ -195,5 +206,5 @@ func TestTheSecondTableOnPostgreSQL(t *testing.T) {
 	o := options(0, "db-lost-reply,db-restart,db-failover", "single")
 	o.World.Value, o.Workers.Value, o.Guards.Value, o.TTL = scenario.Local, 2, []string{"version", workload.IdempotencyKey}, given(4*time.Second)
 	c, _ := call(t, o, func(b *runner.Batch) { b.World = runner.WorldOf(machine.Up) })
-	expect(t, c, 0, "in PostgreSQL", "loses a reply added twice ok restarts added twice ok fails over", "jobs lost synchronously added twice ok", "Synchronous replication lost none")
+	expect(t, c, 0, "in PostgreSQL", "loses a reply added twice ok restarts added twice ok fails over", "jobs lost synchronously added twice ok", "Use synchronous replication, which lost none")
 }

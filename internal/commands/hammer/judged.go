@@ -153,6 +153,9 @@ func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 			if x.Cause != k.Name { // a staged incident is named after its fault
 				story += " Cause: " + x.Cause + "."
 			}
+			if jobs := counts.Jobs[k.Name]; jobs.AreDamaged() {
+				story = jobs.Story + " " + story
+			}
 			all = append(all, results.Incident{Kind: k.Name, Story: story, From: x.At, To: x.Until})
 		}
 	}

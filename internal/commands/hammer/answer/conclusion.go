@@ -93,7 +93,7 @@ func (t table) onLockAlone() string {
 	for _, l := range t.sound() {
 		hasReservations := slices.ContainsFunc(t.r.Kinds(), func(k *catalogue.Fault) bool { return t.r.Reservations(l, k).Any() })
 		switch lost := t.lockTries(l).LockLost(); {
-		case hadTwoHolders(l), t.hitsOnlyDatabase():
+		case hadTwoHolders(l), t.r.HitsOnlyDatabase():
 		case len(lost) > 0:
 			sentences = append(sentences, fmt.Sprintf("With %s, a server gave the lock to a second worker after %s. Only lucky timing prevented a violation.", l.Name, nouns(lost)))
 		case hasReservations:
@@ -215,7 +215,7 @@ func (t table) caughtUpByLuck(row *tally.Row) bool {
 func (t table) onGuards() (words, limits string) {
 	rows := t.advised()
 	switch {
-	case rows != nil && hasKeptJobs(rows[0]):
+	case rows != nil && (hasKeptJobs(rows[0]) || t.r.FormOf(rows[0]).Idempotent):
 		return t.onSurvivor(rows), ""
 	case rows == nil && t.onRepeatedJobs() != "":
 		return t.onRepeatedJobs(), ""

@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,9 +41,6 @@ func (t table) databaseTable() []document.Block {
 		}
 		g.Groups[0] = append(g.Groups[0], line)
 	}
-	if len(t.locks) == 1 {
-		return one(g)
-	}
 	return append(one(g), aside("The database's faults do not depend on the lock. They ran with "+l.Name+".")...)
 }
 
@@ -68,13 +66,20 @@ func jobsCell(row *tally.Row, k *catalogue.Fault) cell {
 
 // combinedJobs has a block of the first table for each combination with a fault of the database.
 func (t table) combinedJobs() (all [][]line) {
-	for _, k := range lists.Where(t.r.JobKinds(), func(k *catalogue.Fault) bool { return !k.OfDatabase }) {
+	kinds := lists.Where(t.r.JobKinds(), func(k *catalogue.Fault) bool { return !k.OfDatabase })
+	sharesBlock := func(k *catalogue.Fault) bool {
+		return slices.Contains(kinds, k.Of) && k.DatabasePart() == k.Of.DatabasePart()
+	}
+	for _, k := range slices.DeleteFunc(slices.Clone(kinds), sharesBlock) {
 		lines := lists.Map(t.guards(), func(g *tally.Row) line {
 			return t.guardLine(1, withGuard(g), g, func(row *tally.Row) cell {
 				if !t.r.Lock(row.Lock).Applies(k) {
 					return cell{Text: notApplicable}
 				}
-				return jobsCell(row, k)
+				isWorse := func(variant *catalogue.Fault) bool {
+					return variant.Of == k && sharesBlock(variant) && row.Jobs[variant.Name].AreDamaged() && !row.Jobs[k.Name].AreDamaged()
+				}
+				return jobsCell(row, cmp.Or(lists.Find(kinds, isWorse), k))
 			})
 		})
 		all = append(all, under(line{Label: "Jobs after " + k.Title, Whole: "jobs after " + k.Title}, " ", lines))
@@ -123,6 +128,11 @@ func (t table) harmOf(row *tally.Row) []*catalogue.Fault {
 	})
 }
 
+// lostCombinedJobs reports whether a fault in the first table has lost a job of a row.
+func (t table) lostCombinedJobs(row *tally.Row) bool {
+	return slices.ContainsFunc(t.r.Kinds(), func(k *catalogue.Fault) bool { return row.Jobs[k.Name].Lost > 0 })
+}
+
 // hasKeptJobs reports whether the guard of a row has recognised a repeated job.
 func hasKeptJobs(row *tally.Row) bool {
 	for _, x := range row.Jobs {
@@ -145,7 +155,7 @@ func (t table) onLostCommits() string {
 		return x.IsTested() && x.Lost == 0
 	}
 	if len(lists.Where(l.Rows, keepsAll)) == len(l.Rows) {
-		words += " Synchronous replication lost none."
+		words += " Use synchronous replication, which lost none."
 	}
 	return words
 }
@@ -158,7 +168,7 @@ func (t table) onSurvivor(rows []*tally.Row) string {
 	}
 	left := lists.Where(catalogue.Database(), func(k *catalogue.Fault) bool { return k.Of == nil && !slices.Contains(t.r.DatabaseKinds(), k) })
 	untested := append(catalogue.Names(left), "side effects such as e-mails")
-	if len(t.r.Kinds()) == 0 {
+	if len(t.r.Kinds()) == 0 && t.r.Year == nil && !t.r.IsRandom() {
 		untested = slices.Insert(untested, 0, "faults of the lock")
 	}
 	return joined(t.onLostCommits(), fmt.Sprintf("Protect the data with %s: in our test counter, that survived %s. Not tested: %s.",
@@ -177,7 +187,8 @@ func (t table) onRepeatedJobs() string {
 // untestedJobs names each guard whose cell of a fault of the database is no evidence.
 func (t table) untestedJobs() (all []string) {
 	t.databaseCells(func(l *tally.Lock, _ string, c cell) {
-		if x := c.row.Jobs[c.kind.Name]; !x.IsTested() && c.row.Runs > 0 {
+		x := c.row.Jobs[c.kind.Name]
+		if failure, _ := c.row.Failure(); !x.IsTested() && failure == nil { // a failure has its own sentence
 			all = append(all, fmt.Sprintf("The trial of %s %s does not count: %s.", c.kind.Name, withGuard(c.row), x.WhyUntested()))
 		}
 	})
@@ -192,8 +203,6 @@ func (t table) databaseTrend() (all []results.Cell) {
 	return all
 }
 
-func (t table) hitsOnlyDatabase() bool { return len(t.r.Kinds()) == 0 && t.r.DatabaseLock() != nil }
-
 // ofDatabase is the mode of a test whose faults all hit the database, so that it says nothing about the lock.
 type ofDatabase struct{ scripted }
 
@@ -202,7 +211,7 @@ func (t ofDatabase) blocks() (string, [][]line) { return "", [][]line{t.unplanne
 func (t ofDatabase) remarks() remarks {
 	isDamaged := slices.ContainsFunc(t.r.Rows, func(row *tally.Row) bool { return t.harmOf(row) != nil })
 	x := remarks{method: provedFaults, reach: "To test your own job in this way, use chaos app --twice.", withoutViolation: "Each job took effect once"}
-	if rows := t.advised(); isDamaged && rows != nil {
+	if rows := t.advised(); isDamaged && rows != nil && t.onLostCommits() == "" {
 		x.withoutViolation = "A lock does not prevent a repeated job: protect the data with " + t.guardNoun(rows[0])
 	} else if isDamaged || t.onLostCommits() != "" {
 		x.withoutViolation = "Faults of the database damaged the counter despite the lock"

@@ -42,7 +42,7 @@ func (t table) mode() mode {
 		return onUsersRedis{t}
 	case t.r.IsRandom():
 		return random{t}
-	case t.hitsOnlyDatabase():
+	case t.r.HitsOnlyDatabase():
 		return ofDatabase{scripted{t}}
 	}
 	return scripted{t}

@@ -92,6 +92,8 @@ func (t table) title() string {
 		return "Only luck prevented two holders with " + plural.List(names(t.locks, lostLock), "and")
 	case broken == nil:
 		return t.mode().remarks().withoutViolation
+	case guard != "" && t.r.NoAdvice == "" && t.onLostCommits() != "":
+		return "A lock alone is not enough: " + guard + ", and replicate the database synchronously"
 	case guard != "" && t.r.NoAdvice == "":
 		return "A lock alone is not enough: " + guard
 	}

@@ -204,6 +204,8 @@ func (t table) dataCell(row *tally.Row) cell {
 		return cell{Text: fmt.Sprintf("%d of %d", max(row.WrongWrites, 1), row.Added), Tone: bad}
 	case lacksEvidence:
 		return untestedCell
+	case t.lostCombinedJobs(row):
+		return cell{Text: "0", Notes: []string{"No write overwrote another, but the database lost whole jobs."}}
 	case row.IsStuck() && len(row.StuckFences()) > 0:
 		return cell{Text: "0, stuck", Tone: costly, Notes: []string{"The token counter was reset, so all writes failed until we raised the counter."}}
 	case row.IsStuck():
@@ -248,7 +250,7 @@ func speedCell(row *tally.Row) cell {
 
 // verdicts has only the answers of Porcupine.
 func (t table) verdicts() []line {
-	if t.hitsOnlyDatabase() { // the evidence of each cell has the answer
+	if t.r.HitsOnlyDatabase() { // the evidence of each cell has the answer
 		return nil
 	}
 	all := []line{

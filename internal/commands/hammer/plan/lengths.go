@@ -8,6 +8,9 @@ import (
 
 // This file says how long a scripted fault takes.
 
+// postgresRestart is the usual time in which a database is killed and comes back.
+const postgresRestart = 3 * time.Second
+
 // End returns the time at which the fault and its hold are over, if it finds a holder at once.
 func (f Fault) End(t Times) time.Duration {
 	longest := f.lasts(f.Kind, t)
@@ -34,6 +37,8 @@ func (f Fault) lasts(k *catalogue.Fault, t Times) time.Duration {
 		hold = 0
 	}
 	switch {
+	case k.NeedsPostgres:
+		return postgresRestart
 	case k.Combines != nil, k.OfDatabase:
 		return 0
 	case k.OfHolder:

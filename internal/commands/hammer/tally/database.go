@@ -122,6 +122,9 @@ func (r *Result) DatabaseLock() *Lock {
 	return lists.Find(r.Locks(), func(l *Lock) bool { return slices.ContainsFunc(r.DatabaseKinds(), l.Applies) })
 }
 
+// HitsOnlyDatabase reports whether the faults of the test say nothing about the lock.
+func (r *Result) HitsOnlyDatabase() bool { return len(r.Kinds()) == 0 && r.DatabaseLock() != nil }
+
 // JobCheck returns the name of the check for a guard under a fault of the database.
 func JobCheck(row *Row, k *catalogue.Fault) string {
 	return fmt.Sprintf("%s, guard %s: %s", row.Series, row.Guard, k.Name)
@@ -150,22 +153,30 @@ func (r *Result) jobChecksOf(l *Lock) (all []results.Check) {
 }
 
 // jobSums says how many jobs the faults of the database have damaged, or returns "".
-func (r *Result) jobSums() string {
+func jobSums(rows ...*Row) string {
 	var sum trial.Jobs
-	for _, row := range r.Rows {
+	for _, row := range rows {
 		for _, x := range row.Jobs {
 			sum.Add(x.Jobs)
 		}
 	}
-	if !sum.AreDamaged() {
+	var harms []string
+	if sum.Twice > 0 {
+		harms = append(harms, "added "+plural.Count(sum.Twice, "job")+" twice")
+	}
+	if sum.Lost > 0 {
+		harms = append(harms, "lost "+plural.Count(sum.Lost, "job"))
+	}
+	if harms == nil {
 		return ""
 	}
-	return fmt.Sprintf("After faults of its database, %s took effect twice, and %d got lost.", plural.Count(sum.Twice, "job"), sum.Lost)
+	return "After faults of its database, our test counter " + plural.List(harms, "and") + "."
 }
 
-// damagedJobs returns an incident for each fault of the database that has damaged a job of a row.
-func (r *Result) damagedJobs() (all []Incident) {
-	for _, k := range r.JobKinds() {
+// damagedJobs returns an incident for each row in which a job was damaged by a fault of the database alone, or else by a
+// combination.
+func (r *Result) damagedJobs(alone bool) (all []Incident) {
+	for _, k := range lists.Where(r.JobKinds(), func(k *catalogue.Fault) bool { return k.OfDatabase == alone }) {
 		for _, row := range r.Rows {
 			if x := row.Jobs[k.Name]; x.AreDamaged() && x.Run != "" {
 				all = append(all, Incident{Kind: k.Name, Run: x.Run, At: x.At})

@@ -162,6 +162,9 @@ func (r *Result) settings() (all []results.Check) {
 // checkOf never fails a row for its losses without a guard, because chance decides them.
 func (r *Result) checkOf(row *Row) (results.Check, int) {
 	check := results.Check{Lock: row.Series, Name: row.Series + ", guard " + row.Guard, Status: results.Passed, Words: harm(row.Counts)}
+	if jobs := jobSums(row); jobs != "" {
+		check.Words = jobs + " Apart from that, " + check.Words
+	}
 	if row.Wrong != nil {
 		check.Run = row.Wrong.Run
 	}
@@ -363,9 +366,12 @@ func (r *Result) ratesOf(l *Lock) (all []results.Rate) {
 
 func harm(c Counts) string { return fmt.Sprintf("%d of %d writes were wrong", c.WrongWrites, c.Added) }
 
-// Sums says how many writes were wrong, without and with a guard.
+// Sums says how many jobs were damaged, and how many writes were wrong, without and with a guard.
 func (r *Result) Sums() string {
-	var sentences []string
+	sentences := lists.NonZero(jobSums(r.Rows...))
+	if r.HitsOnlyDatabase() {
+		return cmp.Or(cmp.Or(sentences...), "No job of our test counter was repeated or lost.")
+	}
 	for _, guarded := range []bool{false, true} {
 		var sum Counts
 		stuck := ""
@@ -383,5 +389,5 @@ func (r *Result) Sums() string {
 			sentences = append(sentences, map[bool]string{false: "With the lock alone, ", true: "With a check in our test database, "}[guarded]+harm(sum)+stuck+".")
 		}
 	}
-	return strings.Join(append(sentences, lists.NonZero(r.jobSums())...), " ")
+	return strings.Join(sentences, " ")
 }
