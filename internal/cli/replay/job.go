@@ -63,6 +63,7 @@ func (r *Replay) Job(ctx context.Context, dir string, values []string, own appca
 		return nil
 	case now.Verdict == app.NoDamage:
 		fmt.Fprintf(r.Out, "the damage is gone: no step of the experiment %s shows it with this code and this environment\n", damage.Fault)
+		fmt.Fprintln(r.Out, "Other experiments may still show damage, so repeat the whole test:", saved.CallLine())
 		return exit.Quietly(results.ExitUnexpected)
 	}
 	return inconclusive(errors.New("the replay does not show whether the damage is still there"))

@@ -174,7 +174,7 @@ func (c *Comparison) untried() (text string) {
 		return plural.List(lists.Map(list, func(e verdict.Experiment) string { return string(e) }), "and")
 	}
 	if len(c.Untested) > 0 {
-		text += " Not tested: " + names(c.Untested) + ", which --faults selects."
+		text += " Not tested: " + names(c.Untested) + ". To test that, list it in --faults."
 	}
 	if len(c.Idle) > 0 {
 		text += " Not tested: " + names(c.Idle) + ", because chaos saw no write or request to disturb."

@@ -27,6 +27,8 @@ var interruptedJobs = []struct {
 	{"booking correct", verdict.Kill, "", NoDamage, "", "No damage. At 4 steps, the job was killed"},
 	{"consumer", verdict.Kill, "", Damage, verdict.SplitCommit, "two runs in sequence"},
 	{"consumer correct", verdict.Overlap, "", NoAnswer, "", "one copy was refused"}, // the next item still waits in its list
+	{"claim", verdict.Overlap, "", Damage, verdict.IgnoredRejection, "orders rows"},
+	{"claim correct", verdict.Overlap, "", NoAnswer, "", "--ignore 'claims version'"},
 	{"diary", verdict.LostReply, "", NoAnswer, "", "--ignore 'diary'"},
 	{"diary", verdict.LostReply, "diary", NoDamage, "", ""},
 	{"attempts", verdict.LostReply, "", NoAnswer, "", "--ignore 'tasks attempts'"},
@@ -144,7 +146,7 @@ func TestSharedResultsLackTheData(t *testing.T) {
 		hasValues bool
 	}{{got.ForFailureFile(got.Stops[0]), true}, {got.ForUpload(), false}} {
 		text, err := json.Marshal(c.public)
-		if err != nil || strings.Contains(string(text), "printed row") || strings.Contains(string(text), `"986"`) != c.hasValues || strings.Contains(string(text), "id=1") != c.hasValues {
+		if err != nil || strings.Contains(string(text), "printed row") || strings.Contains(string(text), `"986"`) != c.hasValues || strings.Contains(string(text), "id=1") {
 			t.Errorf("%v: %s", err, text)
 		}
 	}

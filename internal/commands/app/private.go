@@ -19,6 +19,9 @@ func (c *Comparison) ForFailureFile(damage Stop) *Comparison {
 		if d.What == verdict.CheckTable { // it quotes the error of --check
 			damage.Differences[i].Overlapped = redact.Message(d.Overlapped)
 		}
+		if d.Column != "" { // the key of a row may be an e-mail address
+			damage.Differences[i].What, damage.Differences[i].Column = keyPattern(d.Column), keyPattern(d.Column)
+		}
 	}
 	public.Stops, public.Faults, public.Inconclusive = []Stop{damage}, []verdict.Experiment{damage.Fault}, nil
 	public.Untested = slices.DeleteFunc(slices.Clone(c.Untested), func(e verdict.Experiment) bool { return e == damage.Fault })

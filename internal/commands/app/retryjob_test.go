@@ -20,7 +20,7 @@ const retrySchema = `CREATE TABLE accounts (id int PRIMARY KEY, balance int, fen
 	CREATE TABLE applied (job text PRIMARY KEY); CREATE TABLE orders (id serial PRIMARY KEY, item text);
 	CREATE TABLE diary (id serial PRIMARY KEY, line text); CREATE TABLE outbox (job text PRIMARY KEY, sent bool);
 	CREATE TABLE tasks (id int PRIMARY KEY, done bool DEFAULT false, attempts int DEFAULT 0, locked_until timestamptz);
-	INSERT INTO tasks SELECT generate_series(1, 4)`
+	INSERT INTO tasks SELECT generate_series(1, 4); CREATE TABLE claims AS SELECT false AS done, 0 AS version; ALTER TABLE claims ADD id serial PRIMARY KEY`
 
 // retryJob is a job that meets lost replies and kills. The variable RETRY_JOB has its name, and may add "correct".
 type retryJob struct {
@@ -89,7 +89,31 @@ func (j retryJob) post(key string) error {
 
 const debit = "UPDATE accounts SET balance = balance - 7 WHERE id = 1"
 
+// compareAndSet changes the claim, and reports whether it still had a version.
+func (j retryJob) compareAndSet(change string, version int) (bool, error) {
+	tag, err := j.db.Exec(j.ctx, "UPDATE claims SET "+change+", version = version + 1 WHERE version = $1", version)
+	return tag.RowsAffected() == 1, err
+}
+
 var retryJobs = map[string]func(retryJob) error{
+	// The job claims its work, and then finishes it. The mistake ignores that the claim was rejected.
+	"claim": func(j retryJob) error {
+		var isDone bool
+		var version int
+		if err := j.db.QueryRow(j.ctx, "SELECT done, version FROM claims").Scan(&isDone, &version); err != nil || isDone {
+			return err
+		}
+		if !j.correct {
+			_, err := j.compareAndSet("done = true", version)
+			return errors.Join(err, j.exec("INSERT INTO orders (item) VALUES ('pen')"))
+		}
+		for i, change := range []string{"done = false", "done = true"} {
+			if won, err := j.compareAndSet(change, version+i); !won {
+				return errors.Join(err, errors.New("conflict"))
+			}
+		}
+		return nil
+	},
 	// The mistake sends a whole pipeline again.
 	"batch": func(j retryJob) error {
 		var b pgx.Batch

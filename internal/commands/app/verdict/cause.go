@@ -55,7 +55,9 @@ func (j *judge) causeOfOverlap(r *Round) (Cause, string) {
 		switch early := own[:at].done().touching(extraRequests); {
 		case len(early) > 0:
 			return EarlyRequest, r.name(early[0])
-		case len(later.like(rejected)) == 0 && (len(later.where(Write.isData)) > 0 || len(j.hiddenRefusals(r)) > 0) && len(own.touching(wrong).like(rejected)) > 0:
+		case len(later.like(rejected)) > 0: // the job tried again
+		case len(later.where(Write.isData).touching(wrong)) > 0,
+			(len(later.where(Write.isData)) > 0 || len(j.hiddenRefusals(r)) > 0) && len(own.touching(wrong).like(rejected)) > 0:
 			return IgnoredRejection, r.name(rejected)
 		}
 	}

@@ -3,9 +3,11 @@ package verdict
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lockchaos/internal/commands/app/state"
+	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/redact"
 )
 
@@ -76,6 +78,8 @@ func (j *judge) against(want reference, r *Round) (found []finding) {
 			continue
 		case tokens[d.Place] == maybeDrawn:
 			f.doubt = short(f.column) + " is higher after a refused write, as a fencing token would be."
+		case isHigherVersion(d):
+			f.doubt = short(f.column) + " is higher, as the version of compare-and-set would be after a further attempt."
 		case d.Doubtful:
 			f.doubt = fmt.Sprintf("%s is %s, but %s when the copies run one after the other.", short(f.column), redact.Message(short(d.Got)), redact.Message(short(d.Want)))
 		case want.Baseline == j.one && j.recordsFailure(r, d):
@@ -93,6 +97,16 @@ func (j *judge) against(want reference, r *Round) (found []finding) {
 		}
 	}
 	return found
+}
+
+// versionName matches the column that compare-and-set raises with each write.
+var versionName = lazy.Compile(`(?i)^(?:lock_?|row_?)?(?:version|revision)$`)
+
+// isHigherVersion is false for a lower version, which shows a lost update.
+func isHigherVersion(d state.Difference) bool {
+	want, errWant := strconv.Atoi(d.Want)
+	got, errGot := strconv.Atoi(d.Got)
+	return !d.Count && versionName.MatchString(d.Column) && errWant == nil && errGot == nil && got > want
 }
 
 // mayHide reports whether a value that cannot be compared may be wrong.
