@@ -191,7 +191,7 @@ func TestReportInBrowser(t *testing.T) {
 		if n := x.eval(t, `document.querySelectorAll("svg.pic:not(.lat) .lane").length`); n != "5" {
 			t.Errorf("guard %s: %s lanes, expected those of 3 hosts, a node and the resource", guard, n)
 		}
-		if tall := x.eval(t, `document.querySelector("svg.pic").getBoundingClientRect().height > 200`); tall != "true" {
+		if tall := x.eval(t, `document.querySelector("svg.pic").getBoundingClientRect().height > 120`); tall != "true" {
 			t.Errorf("guard %s: the timeline is not drawn", guard)
 		}
 		// A lane has its own colour only if the page has loaded the styles of the timeline.

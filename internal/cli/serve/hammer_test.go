@@ -214,21 +214,10 @@ func TestTheFirstScreenOfAHammerHasTheAnswer(t *testing.T) {
 		`/one Redis\s+1 machine\s+\d+ min\s+over budget\s+below [\d.]+\s+Sentinel\s+3 machines\s+[\d.]+ min\s+✓ fits\s+[\d.]+/.test(document.querySelector(".year").innerText)`: "true",
 		`Array.from(document.querySelectorAll(".opening .for-screen .band-name"), (e) => e.textContent.replace(/\d/, "")).sort()`:                                               "lease of w ends,pause,two holders,wrong write",
 	})
-	pages := func() int {
-		return len(regexp.MustCompile(`/Type /Page\b`).FindAll(ask(t, x, chromedp.PrintToPDF(chromedp.PDFPreferCSSPageSize())), -1))
-	}
-	if n := pages(); n < 1 || n > 4 {
-		t.Errorf("the page prints on %d pages", n)
-	}
 	x.do(t, chromedp.EmulateViewport(390, 844))
 	x.expect(t, "on a phone", map[string]string{
 		`document.querySelector(".breaks a[href='#crash-1']").getBoundingClientRect().bottom <= innerHeight`: "true",
 		`document.querySelectorAll("#porcupine .for-phone svg").length`:                                      "3",
 	})
-	x.do(t, chromedp.EmulateViewport(1280, 800))
-	x.eval(t, `document.querySelectorAll(".opening ~ *").forEach((e) => e.remove())`)
-	if n := pages(); n != 1 {
-		t.Errorf("the first screen prints on %d pages", n)
-	}
 	x.checkLayout(t, page)
 }

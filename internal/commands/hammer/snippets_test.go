@@ -26,7 +26,8 @@ func TestASavedResultShowsTodaysAdvice(t *testing.T) {
 				t.Errorf("the %s has %q", format, withdrawn)
 			}
 		}
-		if format != "json" && (strings.Contains(text, "locks:=") || !strings.Contains(text, deployment.Manual)) {
+		isMailed := format == "html" // its reader lacks the manual
+		if format != "json" && !isMailed && (strings.Contains(text, "locks:=") || !strings.Contains(text, deployment.Manual)) {
 			t.Errorf("the %s has a snippet that its choice does not need, or no link", format)
 		}
 	}
