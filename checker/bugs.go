@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/checker/chain"
 	"lockchaos/checker/facts"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/history"
@@ -29,6 +30,8 @@ type Bug struct {
 	// FollowsTimeout is set for a leftover key that may come from an acquire which had timed out.
 	FollowsTimeout bool   `json:"follows_timeout,omitempty"`
 	Words          string `json:"words"`
+	// Steps led to its first finding. They may be missing.
+	Steps chain.Chain `json:"steps,omitempty"`
 }
 
 // Certainty says how well a run supports a bug.
@@ -72,12 +75,15 @@ func bugsOf(r *facts.Run, v *Verdict) []Bug {
 
 // add keeps the first of each sort. A leftover key after a timeout may be a known bug, so it hides no other.
 func (l *bugList) add(b Bug, certainty Certainty) {
-	b.Certainty = certainty
-	if !slices.ContainsFunc(l.bugs, func(old Bug) bool {
-		return old.Name == b.Name && old.Certainty == certainty && old.FollowsTimeout == b.FollowsTimeout
-	}) {
+	if b.Certainty = certainty; !l.has(b, certainty) {
 		l.bugs = append(l.bugs, b)
 	}
+}
+
+func (l *bugList) has(b Bug, certainty Certainty) bool {
+	return slices.ContainsFunc(l.bugs, func(old Bug) bool {
+		return old.Name == b.Name && old.Certainty == certainty && old.FollowsTimeout == b.FollowsTimeout
+	})
 }
 
 // addFindings accuses nobody of a finding that a busy machine excuses.
@@ -97,6 +103,9 @@ func (l *bugList) addFindings() {
 		case !isClients || !l.standsAlone(f):
 			l.add(b, Noted)
 		case !f.Excused:
+			if !l.has(b, Proved) {
+				b.Steps = StepsOf(l.r, l.v, f)
+			}
 			l.add(b, Proved)
 		default:
 			excused[b.Name]++
@@ -121,7 +130,8 @@ func (l *bugList) addTwoLeases(x Incident) {
 	explains := func(b Bug) bool {
 		return b.Certainty == Proved && (strings.HasPrefix(b.Name, DoubleGrant) || b.Name == ForeignRelease)
 	}
-	b := Bug{Name: DoubleGrant, From: x.At, To: x.Until, Grant: slices.Min(x.Grants), Words: x.how + ", although no server had failed"}
+	b := Bug{Name: DoubleGrant, From: x.At, To: x.Until, Grant: slices.Min(x.Grants), Steps: x.Steps}
+	b.Words = fmt.Sprintf("%s got the lock while the lease of %s was still valid, although no server had failed", x.Workers[1], x.Workers[0])
 	switch {
 	case slices.ContainsFunc(l.bugs, explains):
 	case x.Excused:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/checker/chain"
 	"lockchaos/checker/facts"
 	"lockchaos/checker/oracle"
 	"lockchaos/internal/history"
@@ -45,11 +46,10 @@ type Incident struct {
 	Lost int64 `json:"lost"`
 	// Excused is as in Finding.
 	Excused bool `json:"late,omitempty"`
-	// Words says how it came about, and what became of the data.
-	Words string `json:"words"`
-
-	// how is the first sentence of Words for two valid leases.
-	how string
+	// Steps says how it came about, and what became of the data. Words has them as one paragraph. A verdict of 0.12.0 or
+	// earlier has no steps.
+	Steps chain.Chain `json:"steps,omitempty"`
+	Words string      `json:"words"`
 }
 
 // Clash has a few holds for which Porcupine has found no legal order.
@@ -249,15 +249,15 @@ func (q *inquiry) addWrongWrites() {
 func (q *inquiry) incident(c *conflict) Incident {
 	x := Incident{
 		Cause: c.cause, Lock: q.lock.Name, Workers: []string{c.first.Host}, Grants: ids(c.first), Rivals: len(c.rivals),
-		At: c.from, Until: c.to, Lost: c.lost, Words: q.tell(c),
+		At: c.from, Until: c.to, Lost: c.lost, Steps: q.stepsOf(c),
 	}
+	x.Words = x.Steps.Words()
 	until, isLate := q.holds[c.first.Index].End, true
 	if c.rival != nil {
 		x.Workers, x.Grants = append(x.Workers, c.rival.Host), append(x.Grants, c.rival.ID())
 		if first, second, differ := mastersOf(q.r, c.first, c.rival); differ {
 			x.Masters = []string{first, second}
 		}
-		x.how = q.tellTwoLeases(c)
 		until, isLate = max(c.first.Returned(), c.rival.Returned()), !c.bothValid()
 	}
 	x.Excused = c.cause == CauseStall || q.doubted(uncertain) || isLate && q.doubted(disturbed)

@@ -70,6 +70,7 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 		v.Stalled = longestStall(r)
 	}
 	v.decide(r.Form)
+	v.Steps = MainSteps(r, v)
 	v.Prevented = j.prevented() || v.Outcome != Safe && cannotExtend(r)
 	if v.Prevented && v.Outcome != Violated {
 		v.PreventedBy = preventedBy(r)

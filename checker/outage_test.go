@@ -21,8 +21,13 @@ func TestLongOutage(t *testing.T) {
 		"a dead server":   {"20-21 w1 release ok\n" + crash + asks(100, 3100), "jobs were delayed for 1.0 s, from 1.1 s on, with the fault f1 (crash-node of n1)"},
 		"no fault":        {"20-21 w1 release ok\n" + asks(100, 3100), "jobs were delayed for 1.1 s, from 1.1 s on, while no fault was active"},
 		"a paused holder": {pause + "3002-3003 w1 release ok\n" + asks(100, 3100), "jobs were delayed for 2.0 s, from 1.1 s on, with the fault f1 (pause-host of w1)"},
-		"long work":       {"3002-3003 w1 release ok\n" + asks(100, 3100), ""},
-		"nobody asks":     {"20-21 w1 release ok\n" + crash, ""},
+		"a short pause before a dead server": {
+			crash + "90 fault f2 pause-host start w1\n91 fault f2 pause-host proved w1\n" +
+				"500 fault f2 pause-host heal w1\n501 fault f2 pause-host healed w1\n502-503 w1 release ok\n" + asks(100, 3100),
+			"jobs were delayed for 1.0 s, from 1.1 s on, with the fault f1 (crash-node of n1)",
+		},
+		"long work":   {"3002-3003 w1 release ok\n" + asks(100, 3100), ""},
+		"nobody asks": {"20-21 w1 release ok\n" + crash, ""},
 	} {
 		text := "== x\nwant safe:\nttl=300\n10-12 w1 acquire ok\n" + c.events + "3100-3101 w2 acquire ok\n3110-3111 w2 release ok\n"
 		v, err := Judge(notation.Parse(t, text)[0].H)

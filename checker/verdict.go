@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/checker/chain"
 	"lockchaos/checker/oracle"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/history"
@@ -142,6 +143,8 @@ type Verdict struct {
 	Resource Outcome `json:"resource"`
 
 	Findings []Finding `json:"findings"`
+	// Steps led to the main finding. A verdict of 0.12.0 or earlier has none.
+	Steps chain.Chain `json:"steps,omitempty"`
 	// Incidents has each time at which workers had a lock together, in order. An election has none, and neither has a
 	// verdict of 0.10.0 or earlier.
 	Incidents []Incident `json:"incidents,omitzero"`
@@ -260,6 +263,15 @@ func (v *Verdict) Words(i int) string {
 		return f.Words
 	}
 	return v.Findings[f.Follows-1].Words + ". " + capital(f.Words)
+}
+
+// Gist is like Words, but has only the headlines.
+func (v *Verdict) Gist(i int) string {
+	f := v.Findings[i]
+	if f.Follows == 0 {
+		return f.Headline()
+	}
+	return v.Findings[f.Follows-1].Headline() + ". " + capital(f.Headline())
 }
 
 // top returns the index of the most important finding with the given value of Contained, or -1.

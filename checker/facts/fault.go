@@ -255,6 +255,9 @@ var delaying = []string{
 	history.SlowsNode, history.StopsNode, history.EndsNode, history.RefusesWrites, history.ReplacesMaster,
 }
 
+// Hinders reports whether the fault can keep a worker waiting.
+func (f *Fault) Hinders() bool { return f.Does(delaying...) }
+
 // Delayed returns the fault that explains why a holder or its message was too late. Faults on
 // the host come first, then faults on its links, then faults that hit no host. If several faults
 // match, only those that were active at the end of the lease count. If several still match, Delayed

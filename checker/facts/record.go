@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"lockchaos/internal/history"
@@ -100,6 +101,7 @@ type Run struct {
 	mayForget  []*Fault         // see Survived
 	polled     bool             // see Fleeting
 	byOwner    func() map[string][]*Tenure
+	reigns     func() []*Reign
 }
 
 // Lock holds the data of one lock and of the resource behind it.
@@ -152,6 +154,7 @@ func New(h *history.History) (*Run, error) {
 	}
 	r.collectLocks()
 	r.indexOps()
+	r.reigns = sync.OnceValue(r.findReigns)
 	r.inOrder = map[string][]*Grant{}
 	for _, g := range r.Grants {
 		if g.Held() {

@@ -96,7 +96,7 @@ func (m *Meter) handover(g, next *facts.Grant) (p Period, isUsual bool) {
 		p.To = next.Got()
 	}
 	isSlow := m.r.ReturnTime(release)-p.From > roundTrip || next != nil && next.Won > 0 && p.To-m.r.TimeOf(next.Won) > roundTrip
-	return p, !isSlow && !m.strikesIn(p.From, p.To) && !hasFailed(release) && 0 < p.Length() && p.Length() <= longestSleep+m.longestRetry
+	return p, !isSlow && !m.strikesIn(p.From, p.To) && !release.HasError() && 0 < p.Length() && p.Length() <= longestSleep+m.longestRetry
 }
 
 // isSplit reports whether a fault leaves some workers without the servers of the others. A cut that only prepares a

@@ -23,10 +23,6 @@ type job struct {
 	late facts.Periods
 }
 
-func hasFailed(o *facts.Op) bool {
-	return (o.Result() == history.Failed || o.Result() == history.Unknown) && o.Ret != nil && o.Ret.Code != history.CodeNoAnswer
-}
-
 // hangs reports whether a try was too long for a wait behind rivals. A client that waits inside its acquire looks like
 // one that hangs, until a fair lock would have served it many times.
 func (m *Meter) hangs(o *facts.Op) bool {
@@ -35,7 +31,7 @@ func (m *Meter) hangs(o *facts.Op) bool {
 		return false
 	}
 	served := slices.CompactFunc(slices.Clone(m.HoldsIn(Period{From: o.Call.T, To: m.r.ReturnTime(o)})), func(a, b Hold) bool { return a.Grant.Host == b.Grant.Host })
-	return hasFailed(o) || m.refusesAtOnce || len(served) > turns*len(m.r.Hosts)
+	return o.HasError() || m.refusesAtOnce || len(served) > turns*len(m.r.Hosts)
 }
 
 // jobsOf takes the tries of one worker.
@@ -53,7 +49,7 @@ func (m *Meter) jobsOf(worker string, tries []*facts.Op) (all []job) {
 		case isCalm:
 		case m.hangs(o):
 			x.troubles = append(x.troubles, Period{From: o.Call.T, To: x.To})
-		case i > 0 && hasFailed(o) && hasFailed(tries[i-1]): // a single error may be a split vote
+		case i > 0 && o.HasError() && tries[i-1].HasError(): // a single error may be a split vote
 			x.troubles = append(x.troubles, Period{From: tries[i-1].Call.T, To: next})
 		}
 		g := m.r.ByGrant[o.ID]

@@ -7,7 +7,6 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
-	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/duration"
 )
 
@@ -19,15 +18,11 @@ func (m *Meter) Saw(t time.Duration) string {
 		return ""
 	}
 	x := m.late[i]
-	calls := slices.DeleteFunc(slices.Clone(m.r.Ops), func(o *facts.Op) bool {
-		return o.Call.Host != x.worker || o.Call.T < x.From || o.Call.T > t || lockCalls[o.Call.Do] == ""
-	})
-	const longestError = 160
-	for _, o := range slices.Backward(calls) {
+	for _, o := range slices.Backward(m.callsOf(x, t)) {
 		call, returned := lockCalls[o.Call.Do], m.r.ReturnTime(o)
 		switch waited := min(returned, t) - o.Call.T; {
-		case returned <= t && hasFailed(o):
-			return fmt.Sprintf("%s failed with %q", call, clean.Line(o.Ret.Text, longestError))
+		case returned <= t && o.HasError():
+			return fmt.Sprintf("%s failed with %q", call, o.ErrorText())
 		case waited > (t-x.From)/2:
 			return call + " got no answer for " + duration.Long(waited)
 		}

@@ -19,9 +19,9 @@ type Clock struct {
 	Rate   float64       `json:"rate,omitempty"`
 }
 
-// clocks returns the intervals that touch the window of t. Each starts when the change of the
+// clocks returns the intervals of the run. Each starts when the change of the
 // clock was observed, which is shortly after the change itself.
-func clocks(r *facts.Run, t *Timeline) []Clock {
+func clocks(r *facts.Run) []Clock {
 	open := map[string]*Clock{}
 	var all []*Clock
 	for i := range r.History.Events {
@@ -37,12 +37,12 @@ func clocks(r *facts.Run, t *Timeline) []Clock {
 	}
 	var some []Clock
 	for _, x := range all {
-		x.To = cmp.Or(x.To, t.End)
-		if t.in(x.Interval) && (x.Offset != 0 || x.Rate != 0) && len(some) < maxDrawn {
+		x.To = cmp.Or(x.To, r.End().T)
+		if x.Offset != 0 || x.Rate != 0 {
 			some = append(some, *x)
 		}
 	}
-	slices.SortStableFunc(some, func(a, b Clock) int { return byNumber(a.Node, b.Node) })
+	slices.SortStableFunc(some, func(a, b Clock) int { return facts.ByNumber(a.Node, b.Node) })
 	return some
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"lockchaos/checker/facts"
 	"lockchaos/internal/testkit/notation"
 )
 
@@ -31,12 +32,16 @@ system=sentinel faults=1
 		if err != nil {
 			t.Fatal(err)
 		}
+		r, err := facts.New(notation.Parse(t, run+c.events)[0].H)
+		if err != nil {
+			t.Fatal(err)
+		}
 		var got []string
-		for _, m := range tl.Masters {
+		for _, m := range r.Reigns() {
 			got = append(got, fmt.Sprintf("%s from %s to %s", m.Node, ms(m.From), ms(m.To)))
 		}
-		if strings.Join(got, ", ") != c.want+" to "+ms(tl.End) || !strings.Contains(fmt.Sprint(tl.Moments), "n2 is now the master") {
-			t.Errorf("%s: %q, expected %s; moments: %v", name, got, c.want, tl.Moments)
+		if strings.Join(got, ", ") != c.want+" to "+ms(tl.End) || len(tl.Masters) < 2 || !strings.Contains(tl.Steps.Words(), "n2 replaces n1 as the master") {
+			t.Errorf("%s: %q, expected %s; steps: %v", name, got, c.want, tl.Steps)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/chain"
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
 	"lockchaos/internal/testkit/golden"
@@ -52,11 +53,11 @@ func ms(d time.Duration) string { return fmt.Sprintf("%g ms", math.Round(d.Secon
 
 func writeTimeline(b *strings.Builder, name string, tl *Timeline) {
 	fmt.Fprintf(b, "== %s\n%s to %s of %s, whole %v: %s\n", name, ms(tl.From), ms(tl.To), ms(tl.End), tl.Whole, tl.Why)
-	for _, m := range tl.Moments {
-		fmt.Fprintf(b, "%3d %-9s %-8s %s\n", m.N, ms(m.T), m.Lane, m.Words)
+	for _, m := range tl.Steps.Moments() {
+		fmt.Fprintf(b, "%3d %-9s %-8s %s\n", m.N, ms(m.At), m.Lane, m.Clause)
 	}
 	for _, k := range tl.Keys {
-		fmt.Fprintf(b, "  %s holds the key of %s from %s to %s, full %d times: %s\n", k.Node, k.Host, ms(k.From), ms(k.To), len(k.Full), k.Ended)
+		fmt.Fprintf(b, "  %s holds the key of %s from %s to %s\n", k.Node, k.Host, ms(k.From), ms(k.To))
 	}
 	fmt.Fprintf(b, "  nodes: %s\n", strings.Join(tl.Nodes, " "))
 	for _, c := range tl.Clocks {
@@ -100,15 +101,15 @@ func examine(t *testing.T, h *history.History) {
 	if plain, err := checker.Judge(h); err != nil || !reflect.DeepEqual(plain, v) {
 		t.Errorf("Examine and Judge differ: %v", err)
 	}
-	for i, m := range tl.Moments {
-		if m.N != i+1 || m.T < tl.From || m.T > tl.To || i > 0 && m.T < tl.Moments[i-1].T {
+	for i, m := range tl.Steps {
+		if m.At < tl.From || m.At > tl.To || i > 0 && m.At < tl.Steps[i-1].At {
 			t.Errorf("moment %+v in %s to %s", m, ms(tl.From), ms(tl.To))
 		}
 	}
-	if tl.Finding >= 0 && checker.Safety(v.Findings[tl.Finding].ID) && len(tl.Moments) == 0 {
-		for _, seq := range v.Findings[tl.Finding].Events {
+	if main := v.MainFinding(); main >= 0 && checker.Safety(v.Findings[main].ID) && len(tl.Steps) == 0 {
+		for _, seq := range v.Findings[main].Events {
 			if h.Events[seq-1].Kind != history.Final { // the final value has no moment
-				t.Errorf("no moments for %+v", v.Findings[tl.Finding])
+				t.Errorf("no moments for %+v", v.Findings[main])
 			}
 		}
 	}
@@ -116,7 +117,7 @@ func examine(t *testing.T, h *history.History) {
 		t.Errorf("margin %v, closest %+v", v.Margin, tl.Closest)
 	}
 	for _, k := range tl.Keys {
-		if k.To < k.From || len(k.Full) == 0 || k.Full[len(k.Full)-1] > k.To {
+		if k.To < k.From {
 			t.Errorf("key %+v", k)
 		}
 	}
@@ -186,8 +187,8 @@ func TestTimelineOfALongRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v.Story() == "" || tl.Whole || tl.To-tl.From > time.Second || len(tl.Moments) < 3 {
-		t.Errorf("story %v, window %s to %s, moments %v", v.Story(), ms(tl.From), ms(tl.To), tl.Moments)
+	if v.Story() == "" || tl.Whole || tl.To-tl.From > time.Second || len(tl.Steps) < 3 {
+		t.Errorf("story %v, window %s to %s, moments %v", v.Story(), ms(tl.From), ms(tl.To), tl.Steps)
 	}
 	b, err := json.Marshal(tl)
 	if err != nil {
@@ -198,20 +199,23 @@ func TestTimelineOfALongRun(t *testing.T) {
 	}
 }
 
-// If the window has too many items, some are omitted and counted. Operations that the moments mention
-// are never omitted.
-func TestTimelineLeavesOut(t *testing.T) {
+// A crowded window counts what it does not draw. An operation that the chain names is always drawn.
+func TestCrowds(t *testing.T) {
 	r, err := facts.New(inTurn(4000))
 	if err != nil {
 		t.Fatal(err)
 	}
 	last := r.Ops[len(r.Ops)-2] // a write
-	tl := &Timeline{To: r.End().T, Moments: []Moment{{Op: last.ID}}}
-	fill(r, tl)
-	if len(tl.LockOps) != maxDrawn || len(tl.Effects) != maxDrawn+1 || tl.Effects[maxDrawn].Op != last.ID {
-		t.Errorf("%d asked, %d effects", len(tl.LockOps), len(tl.Effects))
+	tl := New(r).Of(append(chain.Chain{r.GrantStep(r.Grants[0])}, r.EffectSteps(last)...))
+	holds, writes := len(tl.Grants), 0
+	for _, c := range tl.Crowds {
+		if c.Lane == history.Resource {
+			writes += c.N
+		} else {
+			holds += c.N
+		}
 	}
-	if want := 4001 - maxDrawn + 12002 - maxDrawn + 8000 - maxDrawn - 1; tl.Omitted != want {
-		t.Errorf("%d left out, expected %d", tl.Omitted, want)
+	if len(tl.Effects) != 1 || tl.Effects[0].Op != last.ID || holds != 4001 || writes != 3999 || len(tl.Crowds) > 20 {
+		t.Errorf("%d holds and %d writes in %d crowds, and the effects %+v", holds, writes, len(tl.Crowds), tl.Effects)
 	}
 }

@@ -143,6 +143,9 @@ func (j *Judge) Judge(violations []Violation) ([]Trial, *Progress) {
 		p.Gap = j.gap()
 	}
 	j.diagnose(p, trials)
+	for i, f := range j.faults {
+		trials[i].Steps, trials[i].JobSteps = j.stepsOf(f, &trials[i]), j.jobSteps(f)
+	}
 	return trials, p
 }
 

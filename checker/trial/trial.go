@@ -5,6 +5,7 @@ package trial
 import (
 	"time"
 
+	"lockchaos/checker/chain"
 	"lockchaos/checker/diagnosis"
 )
 
@@ -37,6 +38,9 @@ type Trial struct {
 	Causes []diagnosis.Diagnosis `json:"causes,omitempty"`
 	// Jobs is nil unless a part of it hit the database.
 	Jobs *Jobs `json:"jobs,omitempty"`
+	// Steps tells a scripted trial, and JobSteps the job that Jobs counts first. The steps of a violation are in its incident.
+	Steps    chain.Chain `json:"steps,omitempty"`
+	JobSteps chain.Chain `json:"job_steps,omitempty"`
 	// Scripted is nil unless the fault was aimed at a holder or its lock, and had the run to itself.
 	*Scripted
 }
@@ -72,6 +76,8 @@ type Scripted struct {
 	ShutOut bool   `json:"shut_out,omitempty"`
 	Saw     string `json:"saw,omitempty"`
 	Hung    bool   `json:"hung,omitempty"`
+	// Grants counts those between the strike and its repair, if the work was down.
+	Grants int `json:"grants,omitempty"`
 	// Unanswered is the longest time in which the servers gave a worker no proper answer.
 	Unanswered time.Duration `json:"unanswered,omitempty"`
 }

@@ -151,8 +151,11 @@ func (v View) scenario(q *Question, withEvidence bool) document.Details {
 	for i, c := range q.Cells {
 		t := c.Shown
 		item := document.Item{Text: guardLabel(c.Guard) + ": " + c.happened() + t.outageSentence() + q.adviceSentences(c)}
+		if c.Rate.N > 0 && t.Verdict != nil {
+			item.Parts = t.Verdict.Steps.Lines()
+		}
 		if !v.isBrief() {
-			item.Parts = lists.AppendNew(append(Problems(t), t.tallies()...), latencyWords(t.Verdict))
+			item.Parts = lists.AppendNew(slices.Concat(item.Parts, Problems(t), t.tallies()), latencyWords(t.Verdict))
 		}
 		if len(c.Runs) > 1 && !v.isBrief() {
 			item.Parts = append(item.Parts, c.rateWords())
@@ -173,7 +176,7 @@ func (v View) scenario(q *Question, withEvidence bool) document.Details {
 	if worst != nil {
 		blocks = append(blocks, v.command("repeat", worst.Repeat), document.Details{Summary: "Each trial", IsFolded: true, Blocks: []document.Block{trials}})
 		if withEvidence {
-			blocks = append(blocks, v.evidence(worst, "scenario"))
+			blocks = append(blocks, v.evidence(worst))
 		}
 	}
 	return document.Details{Summary: q.Name, IsTight: true, Blocks: blocks}

@@ -84,6 +84,8 @@ type RunSummary struct {
 	Kinds string
 	// Story describes the main finding. It is "" if there is none.
 	Story string
+	// Gist says only what the main finding is, for a reader who also gets its steps.
+	Gist string
 	// Rest holds all findings except the main one.
 	Rest []checker.Finding
 	Took time.Duration // 0 if unknown
@@ -237,7 +239,7 @@ func NewRunSummary(s *results.Saved) *RunSummary {
 	}
 	i := v.MainFinding()
 	if i >= 0 {
-		t.Story, t.held = v.Words(i), v.Findings[i].Contained
+		t.Story, t.Gist, t.held = v.Words(i), v.Gist(i), v.Findings[i].Contained
 		switch {
 		case t.held:
 			t.Kinds = tally(v, func(f checker.Finding) bool { return f.Contained })

@@ -159,6 +159,8 @@ func (c *Cell) happened() string {
 	switch {
 	case t.held && c.Guard != workload.None:
 		return s + ": the lock failed, but the guard prevented damage"
+	case c.Rate.N > 0 && t.Story != "" && t.Verdict.Steps != nil: // the steps follow
+		s += ": " + t.Gist
 	case t.Story != "":
 		s += ": " + t.Story
 	}

@@ -11,7 +11,8 @@ import (
 	"lockchaos/internal/text/lists"
 )
 
-// Incident tells the story of a failure file from a hammer, or returns "". The verdict of its run cannot tell it,
+// Incident names the failure in a failure file from a hammer, with its story if it has no steps, or returns "".
+// The verdict of its run cannot tell it,
 // because workers that never come back break no rule.
 func (d *Digest) Incident() string {
 	if len(d.Runs) != 1 || d.Runs[0].Manifest == nil || d.Runs[0].Manifest.Incident == nil {
@@ -19,7 +20,11 @@ func (d *Digest) Incident() string {
 	}
 	t := d.Runs[0]
 	x := t.Manifest.Incident
-	return clean.Line(fmt.Sprintf("%s failed in chaos hammer (%s, %s): %s", path.Dir(t.Scenario), x.Kind, guardLabel(t.Guard), strings.TrimSuffix(x.Story, ".")), maxWords)
+	words := fmt.Sprintf("%s failed in chaos hammer (%s, %s)", path.Dir(t.Scenario), x.Kind, guardLabel(t.Guard))
+	if x.Steps == nil {
+		words += ": " + strings.TrimSuffix(x.Story, ".")
+	}
+	return clean.Line(words, maxWords)
 }
 
 // hasOnlyIncident reports whether the verdict adds nothing to the story of an incident.
@@ -31,6 +36,7 @@ func (d *Digest) hasOnlyIncident() bool {
 func (d *Digest) incidentAnswer() document.Document {
 	t := d.Runs[0]
 	blocks := document.Paragraphs(document.Key, d.Incident()+".")
+	blocks = append(blocks, document.List{IsNumbered: true, Items: document.Items(t.Manifest.Incident.Steps.Lines()...)})
 	if !d.hasOnlyIncident() {
 		blocks = append(blocks, document.Paragraph{Text: "The whole round: " + d.Questions[0].Cells[0].happened()})
 	}

@@ -39,8 +39,8 @@ func (v View) search(d *Digest) document.Document {
 		}
 	}
 	if !v.isBrief() || !isWhole {
-		for i, t := range d.Runs {
-			all = append(all, v.testCase(t, fmt.Sprint("run", i)))
+		for _, t := range d.Runs {
+			all = append(all, v.testCase(t))
 		}
 	}
 	return document.Document{Title: title, Blocks: append(all, v.searchReach(d, len(bugs) > 0)...)}
@@ -141,7 +141,7 @@ func (v View) steps(all []sequence.Step) document.Block {
 }
 
 // testCase shows a saved run of a search with all its commands. Only a page shows one without a bug.
-func (v View) testCase(t *RunSummary, id string) document.Details {
+func (v View) testCase(t *RunSummary) document.Details {
 	broken := t.Broken()
 	if v.Page == nil && broken == "" || v.isBrief() && t.cause().Accepted {
 		return document.Details{}
@@ -155,7 +155,7 @@ func (v View) testCase(t *RunSummary, id string) document.Details {
 	}
 	return document.Details{
 		Summary: "Each step of the test case " + path.Base(t.Scenario), IsTight: true, IsFolded: t.bug() != nil,
-		Blocks: append(blocks, v.evidence(t, id)),
+		Blocks: append(blocks, v.evidence(t)),
 	}
 }
 

@@ -23,8 +23,8 @@ type View struct {
 type Page interface {
 	// Link returns the link to a file in a folder, or "". Without a name, the file is the folder's report.
 	Link(dir, name string) string
-	// Evidence returns the timeline of a run, and all that is known about it. id must be unique in the page.
-	Evidence(t *RunSummary, id string) []document.Block
+	// Evidence returns the timeline of a run, and all that is known about it.
+	Evidence(t *RunSummary) []document.Block
 }
 
 // Write shows the runs of a batch or of a search.
@@ -78,11 +78,11 @@ func (v View) link(dir, name string) string {
 }
 
 // evidence returns the folded evidence of a run. Only a page has any.
-func (v View) evidence(t *RunSummary, id string) document.Details {
+func (v View) evidence(t *RunSummary) document.Details {
 	if v.Page == nil {
 		return document.Details{}
 	}
-	return document.Details{Summary: "Timeline and evidence", IsFolded: true, Blocks: v.Page.Evidence(t, id)}
+	return document.Details{Summary: "Timeline and evidence", IsFolded: true, Blocks: v.Page.Evidence(t)}
 }
 
 // first returns the first n of all, and a line that counts the others, or "".

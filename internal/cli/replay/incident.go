@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 
+	"lockchaos/checker/chain"
 	"lockchaos/internal/cli/exit"
 	"lockchaos/internal/cli/failure"
 	"lockchaos/internal/commands/hammer"
@@ -49,6 +50,9 @@ func (s *Saved) findIncidents(out io.Writer) error {
 	for _, x := range saved {
 		tell(out, x.Kind, now)
 	}
+	for _, x := range now.Outages {
+		fmt.Fprintf(out, "the replay has an outage (%s):%s", clean.Text(x.Kind), story(&x))
+	}
 	return nil
 }
 
@@ -78,5 +82,20 @@ func tell(out io.Writer, kind string, now *hammer.Round) bool {
 }
 
 func happenedAgain(x *results.Incident) string {
-	return fmt.Sprintf("the saved failure (%s) happened again: %s\n", clean.Text(x.Kind), clean.Text(x.Story))
+	return fmt.Sprintf("the saved failure (%s) happened again:%s", clean.Text(x.Kind), story(x))
+}
+
+// story ends a line, and has the steps of an incident in further lines.
+func story(x *results.Incident) string {
+	if x.Steps == nil {
+		return " " + clean.Text(x.Story) + "\n"
+	}
+	return "\n" + numbered(x.Steps)
+}
+
+func numbered(steps chain.Chain) (text string) {
+	for i, line := range steps.Lines() {
+		text += fmt.Sprintf("%3d. %s\n", i+1, clean.Text(line))
+	}
+	return text
 }

@@ -91,11 +91,15 @@ func (s *Saved) run(out, w io.Writer, later int64, do func(runner.Run, io.Writer
 	}
 	fmt.Fprintf(out, "replayed %s %s (--guard %s, seed %d)", what, prose.Where(m.World), m.Guard, m.Seed)
 	s.repeated = h
-	if m.Incident != nil { // the verdict is about that incident, and not about the data of the whole run
+	if m.Incident != nil || m.IsOfHammer() { // such a run is about its incidents and outages, and not about its data
 		fmt.Fprintln(out)
 		return v, nil
 	}
 	fmt.Fprintf(out, ": %s\n", v.Outcome)
+	if v.Story() != "" && v.Steps != nil {
+		fmt.Fprintf(out, "  %s\n%s", clean.Text(v.Gist(v.MainFinding())), numbered(v.Steps))
+		return v, nil
+	}
 	story := v.Story()
 	if f := v.Failure(); story == "" && f != nil && f.LibraryFault() {
 		story = f.Kind() + ": " + f.Words

@@ -188,8 +188,8 @@ func TestReportInBrowser(t *testing.T) {
 		if story != "" && !strings.Contains(text, story[:30]) {
 			t.Errorf("guard %s: the page does not tell %q", guard, story)
 		}
-		if n := x.eval(t, `document.querySelectorAll("svg.pic:not(.lat) .lane").length`); n != "5" {
-			t.Errorf("guard %s: %s lanes, expected those of 3 hosts, a node and the resource", guard, n)
+		if n := x.eval(t, `document.querySelectorAll(".for-screen .lane").length`); n != "4" {
+			t.Errorf("guard %s: %s lanes, expected those of 2 workers, a node and the resource", guard, n)
 		}
 		if tall := x.eval(t, `document.querySelector("svg.pic").getBoundingClientRect().height > 120`); tall != "true" {
 			t.Errorf("guard %s: the timeline is not drawn", guard)
@@ -219,7 +219,7 @@ func TestPlaygroundInBrowser(t *testing.T) {
 	x := browser(t)
 	x.do(t, chromedp.Navigate(s.URL), chromedp.Click(`nav a[href="/trend"]`), chromedp.WaitVisible(`.strip a`),
 		chromedp.Click(`nav a[href="/playground"]`), chromedp.WaitVisible(`#result [data-outcome="violated"]`), chromedp.WaitVisible(`#strip .hit`))
-	pictures := x.eval(t, `document.querySelectorAll("#result svg.pic:not(.lat)").length`)
+	pictures := x.eval(t, `document.querySelectorAll("#result .for-screen svg").length`)
 	if pictures != "1" {
 		t.Errorf("%s timelines", pictures)
 	}
@@ -227,7 +227,7 @@ func TestPlaygroundInBrowser(t *testing.T) {
 	const outcome = `document.querySelector("#result [data-outcome]").dataset.outcome === "%s"`
 	x.do(t, chromedp.Evaluate[chromedp.Void](fmt.Sprintf(choose, "fence")))
 	x.until(t, fmt.Sprintf(outcome, "safe"))
-	if text := x.eval(t, `document.querySelector("#result").textContent`); !strings.Contains(text, "refused the write of w1") || !strings.Contains(text, "guards: [fence]") {
+	if text := x.eval(t, `document.querySelector("#result").textContent`); !strings.Contains(text, "refuses the write of w1") || !strings.Contains(text, "guards: [fence]") {
 		t.Errorf("with a fence it says %s", text)
 	}
 	if where := x.eval(t, `location.search`); !strings.Contains(where, "guard=fence") {

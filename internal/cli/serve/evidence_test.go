@@ -11,6 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"lockchaos/internal/cli/serve/play"
 	"lockchaos/internal/commands/hammer"
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/testkit/testtier"
@@ -30,7 +31,7 @@ func TestTheExamplesSayWhatBecameOfTheData(t *testing.T) {
 			[]string{"made harmless", "No data was lost"},
 		},
 		"A failover that forgets the lock": {
-			[]string{"which did not have the lock of w1", "No data was lost", "Use the guard version.", "(failover of n1)"},
+			[]string{"which did not have the lock of w1", "No data was lost", "Use the guard version.", "(failover of n1)", "its key never reached this server"},
 			[]string{"the lock of w2", "No other worker got the lock"},
 		},
 	} {
@@ -43,6 +44,32 @@ func TestTheExamplesSayWhatBecameOfTheData(t *testing.T) {
 			if strings.Contains(results[name], words) {
 				t.Errorf("%s says %q", name, words)
 			}
+		}
+	}
+}
+
+func TestThePlaygroundBlamesTheFaultThatActed(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	s := server(t, t.TempDir())
+	for name, x := range map[string]struct {
+		change      func(*play.Choice)
+		says, never string
+	}{
+		"a failover after a pause": {
+			func(c *play.Choice) { c.Lock, c.TTL, c.Fail.On = "sentinel", 500, true },
+			`with the fault f2 \(failover of n1\).*>failover from n1<`, "(pause-host of w1)",
+		},
+		"two masters and a guard": {
+			func(c *play.Choice) {
+				c.Lock, c.Guard, c.Pause.On, c.Fail.On, c.How = "sentinel", "version", false, true, "isolate"
+			},
+			`The guard refuses the write of w\d`, "which undoes",
+		},
+	} {
+		c := play.StaleHolder()
+		x.change(&c)
+		if got := page(t, s, "/playground/result?"+c.Query()); !regexp.MustCompile("(?s)"+x.says).MatchString(got) || strings.Contains(got, x.never) {
+			t.Errorf("%s lacks %q, or says %q:\n%s", name, x.says, x.never, regexp.MustCompile(`(?s)<svg.*?</svg>`).ReplaceAllString(got, ""))
 		}
 	}
 }

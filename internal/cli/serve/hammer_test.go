@@ -212,12 +212,56 @@ func TestTheFirstScreenOfAHammerHasTheAnswer(t *testing.T) {
 		`/^Sentinel across three zones meets 99.99 %, with [\d.]+ violations? a year, excluding pauses$/.test(document.querySelector("h1").innerText)`:                          "true",
 		`document.querySelector(".opening").getBoundingClientRect().bottom <= innerHeight`:                                                                                      "true",
 		`/one Redis\s+1 machine\s+\d+ min\s+over budget\s+below [\d.]+\s+Sentinel\s+3 machines\s+[\d.]+ min\s+✓ fits\s+[\d.]+/.test(document.querySelector(".year").innerText)`: "true",
-		`Array.from(document.querySelectorAll(".opening .for-screen .band-name"), (e) => e.textContent.replace(/\d/, "")).sort()`:                                               "lease of w ends,pause,two holders,wrong write",
+		`Array.from(document.querySelectorAll(".opening .for-screen .band-name"), (e) => e.textContent.replace(/\d/, "")).sort()`:                                               "two holders,w paused",
 	})
+	x.checkPrint(t, 40)
 	x.do(t, chromedp.EmulateViewport(390, 844))
 	x.expect(t, "on a phone", map[string]string{
 		`document.querySelector(".breaks a[href='#crash-1']").getBoundingClientRect().bottom <= innerHeight`: "true",
 		`document.querySelectorAll("#porcupine .for-phone svg").length`:                                      "3",
 	})
 	x.checkLayout(t, page)
+}
+
+// checkPrint prints the page, and expects at least some links, each of which leads to a place in the PDF.
+func (x *tab) checkPrint(t *testing.T, links int) {
+	t.Helper()
+	pdf := string(ask(t, x, chromedp.PrintToPDF(chromedp.PDFPreferCSSPageSize())))
+	found := regexp.MustCompile(`/Dest (/[^\s/>]+)`).FindAllStringSubmatch(pdf, -1)
+	if len(found) < links || strings.Contains(pdf, "/URI (") {
+		t.Errorf("the PDF has %d inner links, expected %d, or it links to a file", len(found), links)
+	}
+	for _, link := range found {
+		if !strings.Contains(pdf, link[1]+" [") {
+			t.Errorf("the printed link %s is dead", link[1])
+		}
+	}
+}
+
+// The page of a run shows its picture and its steps on the first screen, and its picture is legible on a phone.
+func TestThePictureOfARunFitsEachScreen(t *testing.T) {
+	testtier.In(t, testtier.CI)
+	dir, o := t.TempDir(), experiment.For(experiment.Hammer)
+	o.Locks.Value, o.Faults.Value, o.Guards.Value = []string{"redlock"}, []string{"partition+clock-skew"}, []string{"none"}
+	saveHammer(t, dir, "", o)
+	r, err := hammer.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	x := newTab(t)
+	for _, page := range []string{filepath.Join(dir, hammer.Page), filepath.Join(r.Violations()[0].Run, "report.html")} {
+		x.do(t, chromedp.EmulateViewport(1280, 800), chromedp.Navigate("file://"+page))
+		x.expect(t, page, map[string]string{
+			`document.querySelector(".chain").getBoundingClientRect().bottom <= innerHeight`: "true",
+			collisions: "",
+		})
+		x.checkPrint(t, 0)
+		x.do(t, chromedp.EmulateViewport(390, 844))
+		x.expect(t, "on a phone, "+page, map[string]string{
+			`Array.from(document.querySelector(".chain").querySelectorAll(".lane-name")).filter((e) => e.checkVisibility() && /^n/.test(e.textContent) && e.getBoundingClientRect().width > 0).length`: "5",
+			`((c) => c.querySelectorAll(".for-phone .badgeno").length === c.querySelectorAll("li").length)(document.querySelector(".chain"))`:                                                          "true",
+			`document.documentElement.scrollWidth <= innerWidth`: "true",
+			collisions: "",
+		})
+	}
 }

@@ -29,8 +29,8 @@ func (a *Answer) Markdown(w io.Writer, base string) ([]Picture, error) {
 		}
 		t := a.story(r.shown.Drawing)
 		var words []string // for programs that show no pictures
-		for _, m := range t.Moments {
-			words = append(words, m.Words)
+		for _, m := range t.Steps.Moments() {
+			words = append(words, m.Clause)
 		}
 		p := Picture{fmt.Sprintf("%s-%d.svg", base, i+1), drawing.Figure(t, title)}
 		pictures = append(pictures, p)

@@ -6,15 +6,17 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/checker/chain"
 	"lockchaos/checker/timeline"
 	"lockchaos/internal/history"
+	"lockchaos/internal/text/lists"
 )
 
 // story returns the part of a run in which a host worked after it had lost the lock. It leaves out
 // lock servers, hosts that never got the lock, tokens and refused acquires.
 func (a *Answer) story(run *timeline.Timeline) *timeline.Timeline {
 	t := *run
-	t.Nodes, t.Keys, t.Clocks, t.LockOps, t.Moments = nil, nil, nil, nil, nil
+	t.Nodes, t.Keys, t.Clocks, t.LockOps, t.Steps, t.Masters = nil, nil, nil, nil, nil, nil
 	t.Grants, t.Effects = slices.Clone(run.Grants), slices.Clone(run.Effects)
 	if i := slices.IndexFunc(t.Effects, staleWrite); i >= 0 {
 		e := t.Effects[i]
@@ -29,9 +31,7 @@ func (a *Answer) story(run *timeline.Timeline) *timeline.Timeline {
 		})
 		t.Effects = slices.DeleteFunc(t.Effects, func(x timeline.Effect) bool { return x.Do == history.Read && x.Host != e.Host })
 	}
-	t.Hosts = slices.DeleteFunc(slices.Clone(run.Hosts), func(host string) bool {
-		return !slices.ContainsFunc(t.Grants, func(g timeline.Grant) bool { return g.Host == host })
-	})
+	t.Hosts = slices.Compact(slices.Sorted(slices.Values(lists.Map(t.Grants, func(g timeline.Grant) string { return g.Host }))))
 	a.describe(&t)
 	margin := (t.To - t.From) / 100
 	t.From, t.To = t.From-margin, t.To+margin
@@ -47,11 +47,11 @@ func (a *Answer) story(run *timeline.Timeline) *timeline.Timeline {
 // staleWrite reports whether a host wrote, or tried to, after another host had got the lock.
 func staleWrite(e timeline.Effect) bool { return e.Stale && e.Do == history.Write }
 
-// describe replaces the moments of t by a complete story for readers who do not know this program.
+// describe replaces the steps of t by a complete story for readers who do not know this program.
 func (a *Answer) describe(t *timeline.Timeline) {
 	add := func(at time.Duration, lane, format string, args ...any) {
 		if at >= t.From && at <= t.To {
-			t.Moments = append(t.Moments, timeline.Moment{T: at, Lane: lane, Words: lane + " " + fmt.Sprintf(format, args...)})
+			t.Steps = append(t.Steps, chain.Step{At: at, What: chain.Noted, Actor: lane, Text: lane + " " + fmt.Sprintf(format, args...)})
 		}
 	}
 	for _, g := range t.Grants {
@@ -77,8 +77,5 @@ func (a *Answer) describe(t *timeline.Timeline) {
 	for _, f := range t.Faults {
 		add(f.From, f.Targets[0], "is paused")
 	}
-	slices.SortStableFunc(t.Moments, func(a, b timeline.Moment) int { return cmp.Compare(a.T, b.T) })
-	for i := range t.Moments {
-		t.Moments[i].N = i + 1
-	}
+	slices.SortStableFunc(t.Steps, func(a, b chain.Step) int { return cmp.Compare(a.At, b.At) })
 }

@@ -140,9 +140,7 @@ func (l Lock) longestHolds() document.Details {
 }
 
 const pictureLegend = "The picture shows the lock of this kind with the most stale writes. The workers (w1, w2) are the owners of the lock. " +
-	"A full bar means that the owner believes that it has the lock, and a light bar is its lease. " +
-	"In the row of the resource, each dot is a write that the lock protects. A dot has a red ring if a competing worker had changed the data before. " +
-	"hold-write: the experiment delayed this write."
+	"The lane of the data has each write that the lock protects."
 
 // evidence has the files of an experiment, and a picture for each lock that it has harmed.
 func (o Outcome) evidence() document.Details {
@@ -151,12 +149,7 @@ func (o Outcome) evidence() document.Details {
 		if a.timeline == nil {
 			continue
 		}
-		moments := document.List{IsNumbered: true}
-		for _, m := range a.timeline.Moments {
-			moments.Items = append(moments.Items, document.Item{Text: drawing.Time(m.T) + ": " + m.Words})
-		}
-		picture := document.Picture{Title: a.Lock, SVG: drawing.Timeline(a.timeline, strings.TrimSuffix(a.History, ".jsonl"))}
-		blocks = append(blocks, document.Figure{Pictures: []document.Picture{picture}, Caption: pictureLegend + " The history is in " + a.History + ".", IsWide: true}, moments)
+		blocks = append(blocks, document.Paragraph{Text: a.Lock}, drawing.Story(a.timeline, pictureLegend+" The history is in "+a.History+"."))
 	}
 	if o.Failed {
 		blocks = append(blocks, document.Paragraph{Text: "The output of the command is in " + o.Output + "."})

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -38,17 +37,13 @@ func TestNoEvidenceOfAGreenCellDrawsTwoHolders(t *testing.T) {
 			}
 			for _, row := range c.result.Rows { // another seed may show any of them
 				for _, try := range row.Trials {
-					if try.Outcome != trial.Broke && drawsTwoHolders(try.Exhibit.Timeline) {
+					if try.Outcome != trial.Broke && try.Exhibit.Steps() != nil && try.Exhibit.Timeline.Overlaps != nil {
 						t.Errorf("%s: the picture of %+v has two holders", row.Lock, try.Trial)
 					}
 				}
 			}
 		})
 	}
-}
-
-func drawsTwoHolders(t evidence.Timeline) bool {
-	return slices.ContainsFunc(t.Lanes, func(l evidence.Lane) bool { return l.Shared != nil })
 }
 
 func sectionOf(page, id string) string {
@@ -64,7 +59,7 @@ func TestAFailedPageOpensWithItsBug(t *testing.T) {
 	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, nil)
 	opening, _, _ := strings.Cut(written(t, c, "html", dir), "<table")
-	for _, part := range []string{"the bug foreign-release</h", ">a client removed another&#39;s lock</text>", " replay " + dir} {
+	for _, part := range []string{"the bug foreign-release</h", " removes the key of w", " replay " + dir} {
 		if !strings.Contains(opening, part) || strings.Contains(opening, "<details") {
 			t.Errorf("the first screen lacks %q, or has a fold", part)
 		}
@@ -102,24 +97,25 @@ func TestPorcupinesPictureHasEachLock(t *testing.T) {
 func TestTheEvidenceSaysWhatItsPictureShows(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	t.Parallel()
-	o := options(0, "pause,holder-crash,partition", "single")
+	o := options(0, "pause,holder-crash,partition,late-command", "single")
 	o.Guards.Value, o.Workers.Value = []string{"none", "fence"}, 5
 	c, dir := simulated(t, o, nil)
 	page := written(t, c, "html", dir)
 	worker := regexp.MustCompile(`\bw\d\b`)
 	for id, want := range map[string]string{
-		"pause-1":        `It then wrote`,
-		"holder-crash-1": `waited \S+ s for its lease to end.*>lease of w\d ends<`,
-		"partition-1":    `4 of 5 workers were partitioned from the server.* 4 of 5 workers never got the lock, while w\d got it \d\d+ times`,
+		"pause-1":        `checks its lease.* is paused.* resumes.* writes \d+ over \d+`,
+		"holder-crash-1": `The lease of w\d ends. The other workers have waited \S+ m?s`,
+		"partition-1":    `cuts w\d, w\d, w\d and w\d off from n1.* still got the lock \d\d+ times since the fault began, but only w\d did.* cost a worker \S+ s on average`,
+		"late-command-1": `The work stops for \S+ s, in which only w\d asks`,
 		"guard-2":        `This fence checks only writes.* Use the guard fence-read or version`,
 	} {
 		_, section, _ := strings.Cut(page, `<section id="`+id+`"`)
 		section, _, _ = strings.Cut(section, "How chaos injected the fault")
-		if !regexp.MustCompile("(?s)"+want).MatchString(section) || strings.Contains(section, "The work was down") {
+		if !regexp.MustCompile("(?s)" + want).MatchString(section) {
 			t.Errorf("%s lacks %q: %s", id, want, markup["html"].ReplaceAllString(section, " "))
 		}
 		for _, name := range worker.FindAllString(markup["html"].ReplaceAllString(section, " "), -1) {
-			if !strings.Contains(section, `class="end">`+name+"</text>") {
+			if !regexp.MustCompile(`class="lane-name[^"]*">` + name + "<").MatchString(section) {
 				t.Errorf("%s names %s, which has no lane", id, name)
 			}
 		}

@@ -146,7 +146,7 @@ func TestThePageMarksEachWrongWrite(t *testing.T) {
 	if rings := strings.Count(plots, `class="harm"`); rings != wrong || wrong == 0 {
 		t.Errorf("%d rings for %d wrong writes", rings, wrong)
 	}
-	if !strings.Contains(incidents, " ends</text>") || !strings.Contains(page, "A try of redsync may take 150ms") {
+	if !strings.Contains(incidents, ">no lease</text>") || !strings.Contains(page, "A try of redsync may take 150ms") {
 		t.Error("the page lacks the end of a lease or a setting")
 	}
 }
@@ -162,7 +162,7 @@ func TestTextOfAFileStaysText(t *testing.T) {
 		row.Trials = append(row.Trials, tally.Trials{Trial: tally.Trial{Kind: "crash", Outcome: trial.Untested, Reason: trial.NoEffect}, Detail: markup})
 		row.Bugs = []tally.Bug{{Name: markup, Words: markup}}
 		x := &row.Examples[0]
-		x.Story, x.Run, x.Timeline.Lanes[0].Worker, x.Timeline.Fault.Kind = markup, "../../"+markup, markup, markup
+		x.Story, x.Run, x.Timeline.Hosts[0], x.Timeline.Faults[0].Name = markup, "../../"+markup, markup, markup
 	}
 	for _, format := range []string{"html", "markdown", "comment", "verbose"} {
 		text := written(t, c, format, ".")

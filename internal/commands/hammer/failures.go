@@ -51,7 +51,7 @@ func (r *Result) failuresOf(l *tally.Lock) (all []Failure) {
 	for _, e := range l.Rows[0].Evidence {
 		all = append(all, Failure{
 			Run: filepath.Join(r.Dir, e.Run), Name: filepath.Join(r.Dir, lock+"-"+scenario.Word(e.Kind)),
-			About: results.Incident{Kind: e.Kind, Story: e.Story, From: e.From, To: e.To}, lock: lock, evidence: e,
+			About: results.Incident{Kind: e.Kind, Story: e.Story, Steps: e.Steps, From: e.From, To: e.To}, lock: lock, evidence: e,
 		})
 	}
 	return all

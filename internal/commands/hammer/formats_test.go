@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"lockchaos/checker/chain"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/answer"
 	"lockchaos/internal/commands/hammer/tally"
@@ -189,12 +190,12 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 	checkPage(t, dir)
 	page := plainWords(t, c, "html")
 	x := c.result.Locks()[0].Example("pause")
-	paused := strings.Fields(x.Story)[0]
+	paused := x.Steps().Only(chain.FaultBegins)[0].Fault.Hit[0]
 	_, section, _ := strings.Cut(page, "one Redis, the holder is paused: two holders")
 	if found := twoCalls.FindStringSubmatch(section); found == nil || found[2] != paused || found[1] == paused {
 		t.Errorf("Porcupine has %v, and the story is: %s", found, x.Story)
 	}
-	for _, words := range []string{"chaos paused " + paused, "chaos saw that the process of " + paused + " was stopped", "--faults pause ", "and none got the lock before it ended", "The work was down for"} {
+	for _, words := range []string{"chaos paused " + paused, "chaos saw that the process of " + paused + " was stopped", "--faults pause ", "and none has got the lock", "Jobs were late until the repair"} {
 		if !strings.Contains(section, words) {
 			t.Errorf("the evidence lacks %q", words)
 		}

@@ -45,6 +45,8 @@ type Round struct {
 	Incidents []results.Incident
 	// Bugs names those that fail a test.
 	Bugs []string
+	// Outages has each scripted fault after which jobs were late.
+	Outages []results.Incident
 
 	history *history.History
 	run     tally.Run
@@ -59,6 +61,11 @@ func CountRound(h *history.History, s *scenario.Scenario) (*Round, error) {
 	}
 	r := &Round{history: h, run: run, counts: tally.Count(run)}
 	r.Incidents = incidentsOf(r.counts)
+	for _, t := range r.counts.Trials {
+		if t.Exhibit != nil && t.Exhibit.Steps() != nil && t.Work != trial.Held && t.Work != trial.Untested {
+			r.Outages = append(r.Outages, results.Incident{Kind: t.Kind, Story: t.Exhibit.Story, Steps: t.Exhibit.Steps()})
+		}
+	}
 	for _, b := range r.counts.Bugs {
 		if !b.IsStock {
 			r.Bugs = append(r.Bugs, b.Name)
@@ -138,7 +145,8 @@ func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 	}
 	for _, kind := range slices.Sorted(maps.Keys(counts.Jobs)) {
 		if x := counts.Jobs[kind]; x.AreDamaged() && counts.Example(kind) == nil {
-			all = append(all, results.Incident{Kind: kind, Story: x.Story, From: x.At, To: x.At})
+			steps := cmp.Or(x.Exhibit, new(evidence.Exhibit)).Steps()
+			all = append(all, results.Incident{Kind: kind, Story: x.Story, Steps: steps, From: x.At, To: x.At})
 		}
 	}
 	kinds := catalogue.InOrder(slices.Sorted(maps.Keys(counts.Incidents)))
@@ -156,7 +164,7 @@ func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 			if jobs := counts.Jobs[k.Name]; jobs.AreDamaged() {
 				story = jobs.Story + " " + story
 			}
-			all = append(all, results.Incident{Kind: k.Name, Story: story, From: x.At, To: x.Until})
+			all = append(all, results.Incident{Kind: k.Name, Story: story, Steps: x.Steps(), From: x.At, To: x.Until})
 		}
 	}
 	return all

@@ -33,7 +33,7 @@ locks := redis.NewFailoverClient(&lockOptions)`,
 	}},
 	{Settings: []string{"breaker=true"}, versionOf: "redsync", longestCall: 4 * time.Second, Advice: Advice{
 		Client: Redsync, Against: LostMinority, Since: "4.13.0",
-		Code: "//" + locksOnly + `// Copy the package redlock, which docs/clients.md links to.
+		Code: "//" + locksOnly + `// Copy our wrapper into your project, as the package redlock.
 locks := redlock.Connect(ttl, servers...) // redis.Options for each server`,
 		Price:   "You copy our redsync wrapper, one file, and take each lock through it. Each process waits once for an unreachable server, for a twentieth of the lease. Lock retries until its context ends.",
 		Caveats: []string{"If an acquire times out, the wrapper releases that attempt, and retries with a new value. " + wrapperLeftover},

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/checker/chain"
 	"lockchaos/internal/engine/scenario"
 )
 
@@ -69,6 +70,8 @@ type Incident struct {
 	// Kind is a kind of fault, or the name of a mistake.
 	Kind  string `json:"kind"`
 	Story string `json:"story"`
+	// Steps has the story of a violation as fields. A file of 0.12.0 or earlier has none.
+	Steps chain.Chain `json:"steps,omitempty"`
 	// From and To are times of the run. Its verdict has only the findings between them.
 	From time.Duration `json:"from"`
 	To   time.Duration `json:"to"`

@@ -1,7 +1,10 @@
 package results
 
 import (
+	"time"
+
 	"lockchaos/checker"
+	"lockchaos/checker/chain"
 	"lockchaos/checker/timeline"
 	"lockchaos/internal/history"
 )
@@ -44,8 +47,24 @@ func keepVerdict(dir string, m *Manifest, h *history.History) (*Assessment, erro
 // timelineOf returns the timeline of a run. For version 1 it prefers the saved one: only that shows
 // the keys at the nodes as the saved verdict saw them.
 func timelineOf(dir string, h *history.History, v *checker.Verdict) (*timeline.Timeline, error) {
-	if t := new(timeline.Timeline); !h.Header.Judgeable() && Load(dir, TimelineFile, t) == nil && t.TTL == h.Header.TTL {
-		return t, nil
+	var saved savedTimeline
+	if h.Header.Judgeable() || Load(dir, TimelineFile, &saved) != nil || saved.TTL != h.Header.TTL {
+		return timeline.FromVerdict(h, v)
 	}
-	return timeline.FromVerdict(h, v)
+	for _, m := range saved.Moments {
+		saved.Steps = append(saved.Steps, chain.Step{At: m.T, What: chain.Noted, Actor: m.Lane, Text: m.Words})
+	}
+	for i, f := range saved.Faults {
+		saved.Faults[i].Hit = f.Targets
+	}
+	return &saved.Timeline, nil
+}
+
+// savedTimeline is the content of TimelineFile, which has its steps only in words.
+type savedTimeline struct {
+	timeline.Timeline
+	Moments []struct {
+		T           time.Duration
+		Lane, Words string
+	}
 }

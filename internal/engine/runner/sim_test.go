@@ -19,6 +19,7 @@ import (
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/engine/scenario/scenarios"
 	"lockchaos/internal/history"
+	"lockchaos/internal/testkit/storytest"
 	"lockchaos/internal/testkit/testtier"
 )
 
@@ -66,6 +67,7 @@ func TestGrantsAreRecorded(t *testing.T) {
 		if len(tl.Nodes) == 0 || len(tl.Keys) == 0 {
 			t.Errorf("%s: the nodes %v, %d keys", s.Name, tl.Nodes, len(tl.Keys))
 		}
+		t.Run(s.Name, func(t *testing.T) { storytest.Check(t, h, tl) })
 	}
 }
 

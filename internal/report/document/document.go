@@ -152,8 +152,7 @@ type Details struct {
 	From        Depth
 	Summary, ID string
 	Blocks      []Block
-	// IsFolded is set if a page hides the blocks until the reader asks for them. A print leaves them out, unless From
-	// is Comment or the reader has opened them.
+	// IsFolded is set if a page hides the blocks until the reader asks for them. A print has them all.
 	IsFolded bool
 	// IsTight is set if a terminal leaves no empty line between the blocks.
 	IsTight bool

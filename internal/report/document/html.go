@@ -214,12 +214,8 @@ func (p *page) details(d Details, level int) {
 	if d.Class != "" {
 		attributes += ` class="` + safe(d.Class) + `"`
 	}
-	fold := "<details>"
-	if d.From == Comment {
-		fold = `<details class="printed">`
-	}
 	if d.IsFolded { // a link opens them, because its target lies inside
-		p.WriteString(fold + element("summary", "", safe(d.Summary)) + "<section" + attributes + ">\n")
+		p.WriteString("<details>" + element("summary", "", safe(d.Summary)) + "<section" + attributes + ">\n")
 	} else {
 		p.WriteString("<section" + attributes + ">" + element(fmt.Sprint("h", level), "", safe(d.Summary)) + "\n")
 	}

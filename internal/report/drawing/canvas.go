@@ -57,13 +57,6 @@ func (c *canvas) text(x, y float64, class, words string) {
 	fmt.Fprintf(c, "<text x=\"%s\" y=\"%s\" class=\"%s\">%s</text>\n", px(x), px(y), class, safe(words, maxLetters))
 }
 
-// textInBox writes a text in the middle of a box, unless the box is too narrow.
-func (c *canvas) textInBox(x, w, y float64, class, words string) {
-	if textWidth(words) <= w-4 {
-		c.text(x+w/2, y, class+" mid", words)
-	}
-}
-
 // textWidth estimates the width of a text in pixels.
 func textWidth(s string) float64 { return 6.4 * float64(len([]rune(s))) }
 

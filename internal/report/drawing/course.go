@@ -12,7 +12,7 @@ import (
 	"lockchaos/internal/text/excerpt"
 )
 
-// Course is a stack of panels over one axis of time, with bands behind them. The names of the bands and of the stops
+// Course is a stack of panels over one axis of time, with bands behind them. The names of the bands
 // stand above the panels, so that they cover nothing. Its times are seconds.
 type Course struct {
 	Title    string
@@ -22,17 +22,15 @@ type Course struct {
 	Panels   []Panel
 }
 
-// Panel is one part of a course. Without a range of values, it is a lane with its name on the left.
+// Panel is one part of a course.
 type Panel struct {
 	Name        string
 	Height      float64
 	Least, Most float64
 	// Curves have one colour.
 	Curves []Curve
-	Bars   []Span // Colour is 0, or 1 for harm
-	// Rings mark harm, and Crosses refusals. Each is a time and a value. Stops are named lines across a lane.
-	Rings, Crosses [][2]float64
-	Stops          []Span
+	// Rings mark harm. Each is a time and a value.
+	Rings [][2]float64
 }
 
 // Span is a named period.
@@ -48,13 +46,8 @@ const MoreColoursCSS = `.pic .k9{fill:#0072b2}.pic .k10{fill:#a6761d}.pic .k11{f
 
 // CourseCSS has the classes that a course needs besides those of CSS.
 const CourseCSS = `.pic .k0{fill:#e69f00}.pic .k1{fill:#56b4e9}.pic .k2{fill:#d55e00}.pic .k3{fill:#cc79a7}.pic .k4{fill:#009e73}` +
-	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}.pic .shade{opacity:.2}` +
-	`.pic .line{stroke:var(--ink);stroke-width:1.5;fill:none;stroke-linejoin:round}.pic .dashed{stroke:var(--mute);stroke-dasharray:4 3}` +
-	`.pic .hold0{fill:var(--h0)}.pic .hold1{fill:var(--bad)}.pic .stop{stroke:var(--ink);stroke-width:2}`
-
-// CalmCSS follows CourseCSS, and leaves colour to the outcome.
-const CalmCSS = `.pic .faint{opacity:.09}.pic .hold0{fill:var(--mute)}.pic .stop{stroke-width:1;stroke-dasharray:3 2}` +
-	`.pic .band-name{font-size:11px}.pic .refusal{stroke:var(--ink);stroke-width:1.5}`
+	`.pic .k5{fill:#777}.pic .k6{fill:#8c6d31}.pic .k7{fill:#c9c400}.pic .k8{fill:#5b4bdb}.pic .faint{opacity:.09}` +
+	`.pic .line{stroke:var(--ink);stroke-width:1.5;fill:none;stroke-linejoin:round}.pic .dashed{stroke:var(--mute);stroke-dasharray:4 3}`
 
 // The dimensions of a course, in pixels.
 const (
@@ -89,7 +82,7 @@ func Sheet(title, key string, courses []Course) string {
 	tall += 40
 	c := &canvas{}
 	c.begin(wide, tall, title)
-	fmt.Fprintf(c, "<style>%s%s</style>\n", CSS, CourseCSS+MoreColoursCSS+CalmCSS)
+	fmt.Fprintf(c, "<style>%s%s</style>\n", CSS, CourseCSS+MoreColoursCSS)
 	c.tag("rect", "width", wide, "height", tall, "class", "gap")
 	return c.String() + inner.String() + "</svg>\n"
 }
@@ -100,23 +93,12 @@ func (c *canvas) begin(wide, tall float64, label string) {
 	c.WriteString(">\n")
 }
 
-func (p Panel) isLane() bool { return p.Most <= p.Least }
-
-// gap is the room above a panel.
-func (p Panel) gap() float64 {
-	if p.isLane() {
-		return 0
-	}
-	return panelGap
-}
-
-// label is the name of a stop, or of some bands that follow each other closely. It reaches from left to right.
+// label is the name of some bands that follow each other closely. It reaches from left to right.
 type label struct {
 	name        string
 	row         int
 	left, right float64
 	bands       []Span
-	stop        *Span
 }
 
 // labels gives each label the lowest row that has room for it.
@@ -125,12 +107,6 @@ func (k Course) labels() (all []*label, rows int) {
 	var wanted []*label
 	for _, b := range k.Bands {
 		wanted = append(wanted, &label{name: k.shortened(b.Name), left: k.x(b.From), right: k.x(b.To), bands: []Span{b}})
-	}
-	for _, p := range k.Panels {
-		for _, s := range p.Stops { // its name ends at its line, because what follows a stop matters most
-			name := k.shortened(s.Name)
-			wanted = append(wanted, &label{name: name, left: k.x(s.From) - textWidth(name), stop: &s})
-		}
 	}
 	slices.SortStableFunc(wanted, func(a, b *label) int { return cmp.Compare(a.left, b.left) })
 	var last []*label // of each row
@@ -170,7 +146,7 @@ func (k Course) top() float64 {
 func (k Course) height() float64 {
 	tall := k.top() + timesTall
 	for _, p := range k.Panels {
-		tall += p.gap() + p.Height
+		tall += panelGap + p.Height
 	}
 	return tall
 }
@@ -200,13 +176,13 @@ func (k Course) draw(c *canvas) {
 		c.text(k.x(t*unit), bottom+17, "mute mid", number(t, 2)+" "+name)
 	}
 	for _, p := range k.Panels {
-		top += p.gap()
+		top += panelGap
 		k.drawPanel(c, p, top)
 		top += p.Height
 	}
 }
 
-// drawBands lets each band and each stop reach up to the row of its name.
+// drawBands lets each band reach up to the row of its name.
 func (k Course) drawBands(c *canvas, top, bottom float64) {
 	labels, _ := k.labels()
 	below := func(l *label) float64 { return top - labelTall*float64(l.row) - stripTall }
@@ -216,9 +192,6 @@ func (k Course) drawBands(c *canvas, top, bottom float64) {
 			c.tag("rect", "x", x, "y", below(l), "width", wide, "height", stripTall, "class", colour)
 			c.tag("rect", "x", x, "y", below(l), "width", wide, "height", top-below(l), "class", colour+" faint")
 			c.titled(b.Name, "rect", "x", x, "y", top, "width", wide, "height", bottom-top, "class", colour+" shade")
-		}
-		if l.stop != nil {
-			c.tag("path", "d", fmt.Sprintf("M%s %sV%s", px(k.x(l.stop.From)), px(below(l)-10), px(bottom)), "class", "stop")
 		}
 	}
 	for _, l := range labels {
@@ -243,26 +216,16 @@ func (k Course) drawPanel(c *canvas, p Panel, top float64) {
 		c.tag("path", "d", fmt.Sprintf("M%s %sH%s", px(courseLeft), px(at), px(k.x(k.To))), "class", "rule")
 	}
 	rule(top + p.Height)
-	if p.isLane() {
-		c.text(courseLeft-8, top+p.Height-5, "end", p.Name)
-	} else {
-		for _, v := range roundValues(p.Least, p.Most, max(2, int(p.Height/30)), 1) {
-			rule(y(v))
-			c.text(courseLeft-5, y(v)+3.5, "mute end", number(v, 0))
-		}
-		c.text(2, top-9, "halo", p.Name)
+	for _, v := range roundValues(p.Least, p.Most, max(2, int(p.Height/30)), 1) {
+		rule(y(v))
+		c.text(courseLeft-5, y(v)+3.5, "mute end", number(v, 0))
 	}
-	for _, b := range p.Bars {
-		c.tag("rect", "x", k.x(b.From), "y", top+3, "width", max(k.x(b.To)-k.x(b.From), 1.5), "height", p.Height-6, "class", fmt.Sprintf("hold%d", b.Colour))
-	}
+	c.text(2, top-9, "halo", p.Name)
 	for _, curve := range p.Curves {
 		k.drawCurve(c, curve, y)
 	}
 	for _, m := range p.Rings {
 		c.tag("circle", "cx", k.x(m[0]), "cy", y(m[1]), "r", 4.0, "class", "harm")
-	}
-	for _, m := range p.Crosses {
-		c.tag("path", "d", fmt.Sprintf("M%s %sl7 7m0-7l-7 7", px(k.x(m[0])-3.5), px(y(m[1])-7)), "class", "refusal")
 	}
 }
 

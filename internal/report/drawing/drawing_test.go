@@ -4,10 +4,12 @@ import (
 	"encoding/xml"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"lockchaos/checker/chain"
 	"lockchaos/checker/timeline"
 	"lockchaos/internal/history"
 	"lockchaos/internal/testkit/golden"
@@ -21,36 +23,37 @@ func span(from, to int) timeline.Interval {
 
 // small returns a minimal timeline: w1 writes after its lease is over.
 func small() *timeline.Timeline {
+	pause := &chain.Fault{ID: "f1", Name: "pause-host", Effects: []string{history.StopsHost}, Hit: []string{"w1"}}
 	return &timeline.Timeline{
 		TTL: 300 * ms, End: 400 * ms, From: 0, To: 400 * ms, Whole: true, Why: "the whole run",
 		Hosts: []string{"w1", "w2"}, Nodes: []string{"n1"},
 		Grants: []timeline.Grant{
-			{Grant: 1, Host: "w1", Token: 33, Belief: []timeline.Interval{span(12, 360)}, Promise: []timeline.Interval{span(12, 310)}, RanOut: true},
-			{Grant: 2, Host: "w2", Token: 34, Belief: []timeline.Interval{span(320, 350)}, Promise: []timeline.Interval{span(320, 350)}},
+			{Host: "w1", Token: 33, Belief: []timeline.Interval{span(12, 360)}, Promise: []timeline.Interval{span(12, 310)}, RanOut: true},
+			{Host: "w2", Token: 34, Belief: []timeline.Interval{span(320, 350)}, Promise: []timeline.Interval{span(320, 350)}},
 		},
 		LockOps: []timeline.LockOp{
-			{Op: 1, Interval: span(10, 12), Host: "w1", Do: history.Acquire, Result: history.OK},
-			{Op: 5, Interval: span(40, 41), Host: "w2", Do: history.Acquire, Result: history.Refused},
-			{Op: 2, Interval: span(318, 320), Host: "w2", Do: history.Acquire, Result: history.OK},
-			{Op: 6, Interval: span(350, 351), Host: "w2", Do: history.Release, Result: history.OK},
+			{Interval: span(10, 12), Host: "w1", Do: history.Acquire, Result: history.OK},
+			{Interval: span(40, 41), Host: "w2", Do: history.Acquire, Result: history.Refused},
+			{Interval: span(318, 320), Host: "w2", Do: history.Acquire, Result: history.OK},
+			{Interval: span(350, 351), Host: "w2", Do: history.Release, Result: history.OK},
 		},
 		Effects: []timeline.Effect{
 			{Op: 3, Interval: span(340, 345), Host: "w2", Do: history.Write, Token: 34, Value: 1, OK: true},
 			{Op: 4, Interval: span(356, 360), Host: "w1", Do: history.Write, Token: 33, Value: 1, Before: 1, Stale: true},
 		},
 		Keys: []timeline.Key{
-			{Node: "n1", Host: "w1", Op: 1, Interval: span(11, 311), Full: []time.Duration{11 * ms}, Ended: timeline.KeyExpired},
-			{Node: "n1", Host: "w2", Op: 2, Interval: span(319, 351), Full: []time.Duration{319 * ms}, Ended: timeline.KeyReleased},
-			{Node: "n1", Host: "w2", Op: 7, Interval: span(370, 395), Full: []time.Duration{370 * ms}, Ended: timeline.KeyReleased, Endless: true},
+			{Node: "n1", Host: "w1", Interval: span(11, 311)},
+			{Node: "n1", Host: "w2", Interval: span(319, 351)},
+			{Node: "n1", Host: "w2", Interval: span(370, 395)},
 		},
-		Faults: []timeline.Fault{{ID: "f1", Name: "pause-host", Targets: []string{"w1"}, Interval: span(14, 355), Proof: []string{"proved: state T"}, Proved: true}},
+		Faults: []timeline.Fault{{Fault: *pause, Interval: span(14, 355), Proof: []string{"proved: state T"}, Proved: true}},
 		Clocks: []timeline.Clock{{Node: "n1", Interval: span(200, 400), Offset: -20 * ms}, {Node: "n1", Interval: span(362, 400), Offset: 80 * ms, Rate: 1.1}},
-		Moments: []timeline.Moment{
-			{N: 1, Seq: 2, T: 12 * ms, Lane: "w1", Op: 1, Words: "w1 gets the lock, token 33"},
-			{N: 2, Seq: 3, T: 14 * ms, Lane: "w1", Words: "w1 is paused"},
-			{N: 3, T: 310 * ms, Lane: "w1", Words: "the lease of w1 is over"},
-			{N: 4, Seq: 9, T: 320 * ms, Lane: "w2", Op: 2, Words: "w2 gets the lock, token 34"},
-			{N: 5, Seq: 19, T: 360 * ms, Lane: timeline.LaneResource, Op: 4, Words: "write of 1 with token 33 of w1: refused"},
+		Steps: chain.Chain{
+			{At: 12 * ms, What: chain.Granted, Actor: "w1", Servers: []string{"n1"}, Token: 33},
+			{At: 14 * ms, What: chain.FaultBegins, Fault: pause},
+			{At: 310 * ms, What: chain.LeaseEnds, Actor: "w1"},
+			{At: 320 * ms, What: chain.Granted, Actor: "w2", Servers: []string{"n1"}, Token: 34},
+			{At: 360 * ms, What: chain.Refused, Actor: "w1", Op: 4, Call: "write", Token: 33, Other: "w2", Highest: 34},
 		},
 		Latency: []timeline.Latency{{Name: "acquire granted", N: 2, P50: 2 * ms, P90: 2 * ms, P99: 2 * ms, Max: 2 * ms,
 			Bars: []timeline.LatencyBar{{Interval: span(0, 10), N: 1, Median: 2 * ms, Max: 2 * ms}}}},
@@ -58,9 +61,9 @@ func small() *timeline.Timeline {
 }
 
 func TestTimeline(t *testing.T) {
-	got := Timeline(small(), "t1")
+	got := Timeline(small(), Screen)
 	golden.Check(t, "testdata/small.svg", got)
-	if again := Timeline(small(), "t1"); again != got {
+	if again := Timeline(small(), Screen); again != got {
 		t.Error("the same timeline is drawn in two ways")
 	}
 	wellFormed(t, got)
@@ -112,11 +115,11 @@ func wellFormed(t *testing.T, svg string) {
 func TestHostileNames(t *testing.T) {
 	tl := small()
 	evil := `"><script>alert(1)</script>` + "\x1b[31m\x00\u202e" + strings.Repeat("x", 10_000)
-	tl.Hosts[0], tl.Grants[0].Host, tl.Moments[0].Lane, tl.Moments[0].Words = evil, evil, evil, evil
+	tl.Hosts[0], tl.Grants[0].Host, tl.Steps[0].Actor, tl.Steps[0].Other = evil, evil, evil, evil
 	tl.Nodes[0], tl.Keys[0].Node, tl.Keys[0].Host = evil, evil, evil
-	tl.Faults[0].Name, tl.Faults[0].Targets, tl.Faults[0].Proof, tl.Why = evil, []string{evil}, []string{evil}, evil
+	tl.Faults[0].Name, tl.Faults[0].Hit, tl.Faults[0].Proof, tl.Why = evil, []string{evil}, []string{evil}, evil
 	tl.Latency[0].Name = evil
-	for _, svg := range []string{Timeline(tl, "t"), Latency(tl), figure(tl, evil)} {
+	for _, svg := range []string{Timeline(tl, Screen), Latency(tl), figure(tl, evil)} {
 		wellFormed(t, svg)
 		if strings.ContainsAny(svg, "\x1b\x00\u202e") || len(svg) > 40_000 {
 			t.Errorf("%d bytes:\n%.3000s", len(svg), svg)
@@ -138,7 +141,7 @@ func TestDegenerate(t *testing.T) {
 		"nothing": {}, "an instant": one, "many": many, "no faults": {TTL: 1, End: 10, To: 10, Hosts: []string{"w1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			wellFormed(t, Timeline(tl, "t"))
+			wellFormed(t, Timeline(tl, Screen))
 			wellFormed(t, Latency(tl))
 			wellFormed(t, figure(tl, name))
 		})
@@ -148,7 +151,9 @@ func TestDegenerate(t *testing.T) {
 // Time always runs from left to right, even across shortened intervals. Events that are close in
 // time do not overlap.
 func TestScale(t *testing.T) {
-	s := newScale(small(), 100, 1000)
+	tl := small()
+	tl.Steps = slices.Delete(tl.Steps, 2, 4)
+	s := newScale(tl, 100, 1000)
 	shorts := 0
 	for _, p := range s.parts {
 		if p.short {
@@ -179,9 +184,9 @@ func TestSpread(t *testing.T) {
 	for _, x := range []float64{500, 501, 502, 600, 1170, 1171} {
 		all = append(all, &badge{x: x, at: x})
 	}
-	spread(all, 21)
+	spread(all, 21, 1180)
 	for i := 1; i < len(all); i++ {
-		if all[i].x-all[i-1].x < 20.9 || all[i].x > width {
+		if all[i].x-all[i-1].x < 20.9 || all[i].x > 1180 {
 			t.Errorf("badge %d at %g, the one before at %g", i, all[i].x, all[i-1].x)
 		}
 	}
@@ -198,19 +203,8 @@ func TestTime(t *testing.T) {
 	}
 }
 
-func TestTargets(t *testing.T) {
-	for in, want := range map[string]string{
-		"": "", "w1": "w1", "n1 n2": "n1, n2", "w1>n1": "w1 > n1", "w1>n1 w1>n2 w2>n1 w2>n2": "w1, w2 > n1, n2",
-		"w1>n1 w2>n2": "w1>n1, w2>n2", "w1>n1 n2": "w1>n1, n2",
-	} {
-		if got := targets(strings.Fields(in)); got != want {
-			t.Errorf("%q: %q, expected %q", in, got, want)
-		}
-	}
-}
-
 func TestALongLabelIsCutToItsCourse(t *testing.T) {
-	k := Course{Width: 370, To: 1, Bands: []Span{{Name: strings.Repeat("abcd ", 20), To: 1}}, Panels: []Panel{{Name: "w1", Height: 20}}}
+	k := Course{Width: 370, To: 1, Bands: []Span{{Name: strings.Repeat("abcd ", 20), To: 1}}, Panels: []Panel{{Name: "value", Height: 20, Most: 1}}}
 	if want := `"band-name">` + strings.Repeat("abcd ", 11) + "…</text>"; !strings.Contains(k.SVG(), want) {
 		t.Errorf("the course lacks %s:\n%s", want, k.SVG())
 	}

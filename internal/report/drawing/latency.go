@@ -12,6 +12,8 @@ import (
 const (
 	latWidth = 1180.0
 	latTall  = 84.0
+	latLeft  = 96.0
+	latRight = 18.0
 	latGap   = 14.0
 )
 
@@ -23,7 +25,7 @@ func Latency(t *timeline.Timeline) string {
 	c.open("svg", "xmlns", "http://www.w3.org/2000/svg", "class", "pic lat", "role", "img", "viewBox", fmt.Sprintf("0 0 %s %s", px(latWidth), px(high)),
 		"width", latWidth, "height", high, "aria-label", "how long operations took")
 	c.WriteString(">\n")
-	left, wide := gutter, latWidth-gutter-margin
+	left, wide := latLeft, latWidth-latLeft-latRight
 	x := func(d time.Duration) float64 {
 		return left + wide*float64(min(max(d, 0), t.End))/float64(max(t.End, 1))
 	}

@@ -1,6 +1,7 @@
 package drawing
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -9,9 +10,10 @@ import (
 
 	"lockchaos/checker/timeline"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 )
 
-// scale maps times to x coordinates. It shortens and marks long intervals without events. All other
+// scale maps times to x coordinates. It shortens and marks long intervals without steps. All other
 // parts have the same scale.
 type scale struct {
 	parts []part
@@ -23,82 +25,74 @@ type part struct {
 	short    bool
 }
 
-// An interval without events is drawn with the width shortWidth if it is longer than longShare of
-// the window.
+// A time without a step is shortened to shortShare of the width, if it is longShare times as long as all unshortened ones.
 const (
-	longShare  = 0.14
-	shortWidth = 96.0
+	longShare  = 4
+	shortShare = 0.22
+	mostShort  = 2
 )
 
 // newScale maps the window of t to the coordinates from x to x+w.
 func newScale(t *timeline.Timeline, x, w float64) *scale {
-	from, to := t.From, max(t.To, t.From+1)
-	times := events(t)
-	long := time.Duration(longShare * float64(to-from))
 	s := &scale{}
-	cut := from
-	for i := 1; i < len(times); i++ {
-		a, b := times[i-1], times[i]
-		if b-a <= long {
-			continue
-		}
-		// Leave a small part at both ends of the interval unshortened.
-		a, b = a+(b-a)/30, b-(b-a)/30
-		s.parts = append(s.parts, part{from: cut, to: a}, part{from: a, to: b, short: true})
-		cut = b
+	from, plain := t.From, max(t.To-t.From, 1)
+	long := longGaps(t)
+	for _, gap := range long {
+		s.parts = append(s.parts, part{from: from, to: gap.From}, part{from: gap.From, to: gap.To, short: true})
+		from, plain = gap.To, plain-(gap.To-gap.From)
 	}
-	s.parts = append(s.parts, part{from: cut, to: to})
-	var plain time.Duration
-	shorts := 0.0
-	for _, p := range s.parts {
-		if p.short {
-			shorts++
-		} else {
-			plain += p.to - p.from
-		}
-	}
+	s.parts = append(s.parts, part{from: from, to: max(t.To, t.From+1)})
 	for i := range s.parts {
 		p := &s.parts[i]
-		p.x, p.w = x, shortWidth
+		p.x, p.w = x, w*shortShare
 		if !p.short {
-			p.w = (w - shorts*shortWidth) * float64(p.to-p.from) / float64(max(plain, 1))
+			p.w = w * (1 - shortShare*float64(len(long))) * float64(p.to-p.from) / float64(max(plain, 1))
 		}
 		x += p.w
 	}
 	return s
 }
 
-// events returns the sorted times at which something is drawn in the window. It leaves out refused
-// acquires, because hosts repeat them all the time while the lock is held.
+// longGaps returns the times to shorten, in their order. Both ends of each stay unshortened.
+func longGaps(t *timeline.Timeline) (long []timeline.Interval) {
+	length := func(s timeline.Interval) time.Duration { return s.To - s.From }
+	times := events(t)
+	var gaps []timeline.Interval
+	for i := 1; i < len(times); i++ {
+		gaps = append(gaps, timeline.Interval{From: times[i-1], To: times[i]})
+	}
+	slices.SortStableFunc(gaps, func(a, b timeline.Interval) int { return cmp.Compare(length(b), length(a)) })
+	rest := t.To - t.From
+	for n, gap := range gaps[:min(mostShort, len(gaps))] {
+		if rest -= length(gap); rest > 0 && length(gap)/longShare > rest {
+			long = nil
+			for _, gap := range gaps[:n+1] {
+				long = append(long, timeline.Interval{From: gap.From + rest/8, To: gap.To - rest/8})
+			}
+			break
+		}
+	}
+	slices.SortFunc(long, func(a, b timeline.Interval) int { return cmp.Compare(a.From, b.From) })
+	return long
+}
+
+// events returns the sorted times of the steps. Without steps, it returns those of the holds and of the faults.
 func events(t *timeline.Timeline) []time.Duration {
 	times := []time.Duration{t.From, t.To}
-	add := func(all ...time.Duration) {
-		for _, d := range all {
-			if d > t.From && d < t.To {
-				times = append(times, d)
-			}
+	for _, s := range t.Steps {
+		times = append(times, s.At)
+	}
+	if len(t.Steps) == 0 {
+		for _, s := range slices.Concat(
+			lists.FlatMap(t.Grants, func(g timeline.Grant) []timeline.Interval { return slices.Concat(g.Promise, g.Belief) }),
+			lists.Map(t.Faults, func(f timeline.Fault) timeline.Interval { return f.Interval }),
+			lists.Map(t.Crowds, func(c timeline.Crowd) timeline.Interval { return c.Interval }),
+		) {
+			times = append(times, s.From, s.To)
 		}
-	}
-	for _, m := range t.Moments {
-		add(m.T)
-	}
-	for _, g := range t.Grants {
-		for _, s := range append(slices.Clone(g.Promise), g.Belief...) {
-			add(s.From, s.To)
-		}
-	}
-	for _, e := range t.Effects {
-		add(e.From, e.To)
-	}
-	for _, f := range t.Faults {
-		add(f.From, f.To)
-	}
-	for _, k := range t.Keys {
-		add(k.To)
-		add(k.Full...)
 	}
 	slices.Sort(times)
-	return times
+	return slices.DeleteFunc(times, func(d time.Duration) bool { return d < t.From || d > t.To })
 }
 
 // at returns the x coordinate of a time. A time outside the window is placed at its edge.
@@ -111,18 +105,6 @@ func (s *scale) at(d time.Duration) float64 {
 	}
 	last := s.parts[len(s.parts)-1]
 	return last.x + last.w
-}
-
-// bends returns the two times and the boundaries of the parts between them. A sloping line must bend
-// at these boundaries, because the scale changes there.
-func (s *scale) bends(from, to time.Duration) []time.Duration {
-	all := []time.Duration{from}
-	for _, p := range s.parts[:len(s.parts)-1] {
-		if p.to > from && p.to < to {
-			all = append(all, p.to)
-		}
-	}
-	return append(all, to)
 }
 
 // ticks returns the times for the labels of the axis, at least gap pixels apart.

@@ -3,323 +3,204 @@ package drawing
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"lockchaos/checker/timeline"
 	"lockchaos/internal/history"
-	"lockchaos/internal/text/clean"
+	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/excerpt"
+	"lockchaos/internal/text/lists"
 )
+
+// This file lays out the picture of a timeline: the numbers of its steps, the rows of its faults, and then a lane for
+// each worker, each server and the data.
 
 // The dimensions of a timeline, in pixels.
 const (
-	width     = 1180.0
-	gutter    = 96.0 // for the names of lanes
-	margin    = 18.0
-	strip     = 24.0 // above each lane, for the numbers of moments
-	hostTall  = 52.0
-	nodeTall  = 40.0
-	storeTall = 58.0
-	between   = 6.0
-	axisTall  = 40.0
-	faultRow  = 17.0
-
-	masterTall = 13.0 // below the lane of a node
+	gutter     = 52.0 // for the names of lanes
+	margin     = 10.0
+	numberTall = 20.0
+	bandTall   = 16.0
+	laneTall   = 16.0
+	masterTall = 12.0 // below the lane of a master
+	dataTall   = 27.0
+	groupGap   = 4.0
+	axisTall   = 19.0
 )
 
-// The maximum numbers of lanes, and of rows for fault labels.
-const (
-	maxHosts  = 10
-	maxNodes  = 9
-	maxFaults = 5
-)
+// mostLanes limits the lanes of workers, and those of servers.
+const mostLanes = 12
 
 type kind int
 
 const (
-	hostLane kind = iota
-	nodeLane
-	storeLane
+	workerLane kind = iota
+	serverLane
+	dataLane
 )
 
 type lane struct {
 	name string
 	kind kind
-	y, h float64 // the position of the lane, without the strip above it
+	y, h float64
+	// written has the places that the texts in the lane have taken.
+	written [][2]float64
 }
 
 // picture is a timeline that is being drawn.
 type picture struct {
 	canvas
-	t      *timeline.Timeline
-	id     string
-	s      *scale
-	lanes  []lane
-	colour map[string]string // the colour of each host
-	rows   []int             // row of each fault's label; -1 if the fault has no label
-	top    float64
-	bottom float64
+	t           *timeline.Timeline
+	width       float64
+	s           *scale
+	bands       []band
+	lanes       []*lane
+	top, bottom float64 // of the lanes
 }
 
-// Timeline draws t. id makes the ids of its SVG elements unique in a page.
-func Timeline(t *timeline.Timeline, id string) string { return draw(t, id).String() }
+// Timeline draws t in a width.
+func Timeline(t *timeline.Timeline, width float64) string { return draw(t, width).String() }
 
-func draw(t *timeline.Timeline, id string) *picture {
-	p := &picture{t: t, id: id, s: newScale(t, gutter, width-gutter-margin), colour: map[string]string{}}
-	for i, h := range t.Hosts {
-		p.colour[h] = fmt.Sprintf("h%d", i%8)
-	}
+func draw(t *timeline.Timeline, width float64) *picture {
+	p := &picture{t: t, width: width, s: newScale(t, gutter, width-gutter-margin)}
 	p.layout()
-	p.begin()
-	p.laneBackgrounds()
-	p.faultBands()
-	p.axis()
-	for i := range p.lanes {
-		switch l := &p.lanes[i]; l.kind {
-		case hostLane:
-			p.host(l)
-		case nodeLane:
-			p.node(l)
-			p.master(l)
-			p.clock(l)
-		case storeLane:
-			p.store(l)
-		}
+	p.begin(width, p.bottom+axisTall, "timeline of the workers, the servers and the faults")
+	for _, l := range p.lanes {
+		p.background(l)
 	}
-	p.hatchTargets()
-	p.moments()
+	p.drawBands()
+	for _, l := range p.lanes {
+		p.crowds(l)
+		switch l.kind {
+		case workerLane:
+			p.worker(l)
+		case serverLane:
+			p.server(l)
+		case dataLane:
+			p.data(l)
+		}
+		p.hits(l)
+	}
+	p.axis()
+	p.numbers()
 	p.WriteString("</svg>\n")
 	return p
 }
 
 // layout computes the position of each lane.
 func (p *picture) layout() {
-	p.placeFaults()
-	p.top = 8 + faultRow*float64(1+slices.Max(append(p.rows, -1)))
-	y := p.top
+	y := 2.0
+	if len(p.t.Steps) > 0 {
+		y = numberTall
+	}
+	p.top = p.placeBands(y) + 2
+	y = p.top
 	add := func(name string, k kind, tall float64) {
-		p.lanes = append(p.lanes, lane{name, k, y + strip, tall})
-		y += strip + tall + between
+		p.lanes = append(p.lanes, &lane{name: name, kind: k, y: y, h: tall})
+		y += tall
 	}
-	for _, h := range first(p.t.Hosts, maxHosts, p.hasMoment) {
-		add(h, hostLane, hostTall)
+	workers := p.first(p.t.Hosts)
+	for _, name := range workers {
+		add(name, workerLane, laneTall)
 	}
-	for _, n := range first(p.t.Nodes, maxNodes, p.hasMoment) {
-		y -= strip - 4 // less space, because nodes have few moments
-		add(n, nodeLane, nodeTall)
-		if slices.ContainsFunc(p.t.Masters, func(m timeline.Master) bool { return m.Node == n }) {
-			y += masterTall + strip/2
+	if slices.ContainsFunc(p.t.Grants, func(g timeline.Grant) bool { return !slices.Contains(workers, g.Host) }) ||
+		slices.ContainsFunc(p.t.Crowds, func(c timeline.Crowd) bool { return c.Lane == timeline.Others }) {
+		add(timeline.Others, workerLane, laneTall)
+	}
+	y += groupGap
+	for _, name := range p.first(p.t.Nodes) {
+		add(name, serverLane, laneTall)
+		if slices.ContainsFunc(p.t.Masters, func(m timeline.Master) bool { return m.Node == name }) {
+			y += masterTall
 		}
 	}
-	add(timeline.LaneResource, storeLane, storeTall)
+	if len(p.t.Effects) > 0 || slices.ContainsFunc(p.t.Crowds, func(c timeline.Crowd) bool { return c.Lane == history.Resource }) {
+		y += groupGap
+		add(history.Resource, dataLane, dataTall)
+	}
 	p.bottom = y
 }
 
-func (p *picture) hasMoment(lane string) bool {
-	return slices.ContainsFunc(p.t.Moments, func(m timeline.Moment) bool { return m.Lane == lane })
-}
-
-// first returns at most the given number of names. It prefers names for which preferred returns
-// true.
-func first(names []string, most int, preferred func(string) bool) []string {
-	if len(names) <= most {
-		return names
-	}
-	others := slices.DeleteFunc(slices.Clone(names), preferred)
-	wanted := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !preferred(name) })
-	some := append(wanted, others...)[:most]
-	slices.SortFunc(some, func(a, b string) int { return slices.Index(names, a) - slices.Index(names, b) })
-	return some
-}
-
-func (p *picture) begin() {
-	h := p.bottom + axisTall
-	p.open("svg", "xmlns", "http://www.w3.org/2000/svg", "class", "pic", "role", "img", "viewBox", fmt.Sprintf("0 0 %s %s", px(width), px(h)),
-		"width", width, "height", h, "aria-label", clean.Line("timeline: "+p.t.Why, 200))
-	p.WriteString(">\n")
-	fmt.Fprintf(p, `<defs><pattern id="%s-hatch" width="7" height="7" patternUnits="userSpaceOnUse" patternTransform="rotate(45)"><path d="M0 0V7" class="hatchline"/></pattern></defs>`+"\n", p.id)
-}
-
-// laneBackgrounds draws the backgrounds and the names of the lanes.
-func (p *picture) laneBackgrounds() {
-	for _, l := range p.lanes {
-		p.tag("rect", "x", gutter-6, "y", l.y-2, "width", width-gutter-margin+12, "height", l.h+4, "rx", 4.0, "class", "lane")
-		class := "name end"
-		if c := p.colour[l.name]; l.kind == hostLane {
-			class += " host " + c
+// first returns at most mostLanes names. It prefers those of the chain.
+func (p *picture) first(names []string) []string {
+	told := p.t.Steps.Names()
+	spare := mostLanes - lists.Count(names, func(name string) bool { return slices.Contains(told, name) })
+	some := lists.Where(names, func(name string) bool {
+		if slices.Contains(told, name) {
+			return true
 		}
-		name := clean.Line(l.name, 11)
-		switch l.kind {
-		case hostLane:
-			p.text(gutter-50, l.y+19, class, name)
-			p.text(gutter-12, l.y+14, "mute end", "thinks")
-			p.text(gutter-12, l.y+30, "mute end", "lease")
-			if len(p.t.LockOps) > 0 {
-				p.text(gutter-12, l.y+47, "mute end", "asks")
-			}
-		case nodeLane:
-			p.text(gutter-44, l.y+24, class, name)
-			p.text(gutter-12, l.y+24, "mute end", "holds")
-		default:
-			p.text(gutter-12, l.y+22, class, name)
-			if slices.ContainsFunc(p.t.Effects, func(e timeline.Effect) bool { return e.Token > 0 }) {
-				p.text(gutter-12, l.y+41, "mute end", "token")
-			}
-			p.text(gutter-12, l.y+53, "mute end value", "value")
-		}
+		spare--
+		return spare >= 0
+	})
+	return some[:min(len(some), 2*mostLanes)]
+}
+
+// laneNamed returns nil if there is none.
+func (p *picture) laneNamed(name string) *lane {
+	return lists.Find(p.lanes, func(l *lane) bool { return l.name == name })
+}
+
+// colour returns the class of a worker. Those without a lane are grey.
+func (p *picture) colour(worker string) string {
+	if i := slices.Index(p.t.Hosts, worker); i >= 0 {
+		return fmt.Sprint("h", i%8)
 	}
+	return "other"
+}
+
+func (p *picture) background(l *lane) {
+	p.tag("rect", "x", gutter, "y", l.y+1, "width", p.width-gutter-margin, "height", l.h-2, "class", "lane")
+	name, class := excerpt.Cut(l.name, 6), "lane-name"
+	switch l.kind {
+	case workerLane:
+		class += " host " + p.colour(l.name)
+	case dataLane:
+		name = "data"
+	}
+	p.text(gutter-5, l.y+12, class, name)
 }
 
 // axis draws the time axis and marks its shortened parts.
 func (p *picture) axis() {
-	y := p.bottom
+	labels := &lane{y: p.bottom + 3}
 	for _, part := range p.s.parts {
-		if !part.short {
-			p.tag("path", "d", "M"+px(part.x)+" "+px(y)+"H"+px(part.x+part.w), "class", "rule")
-			continue
+		if part.short {
+			for _, x := range []float64{part.x, part.x + part.w} {
+				p.tag("path", "d", "M"+px(x)+" "+px(p.top)+"V"+px(p.bottom+5), "class", "zig")
+			}
+			p.write(labels, part.x+part.w/2, "mute", "⋯ "+duration.Rounded(part.to-part.from)+" ⋯")
 		}
-		p.tag("rect", "x", part.x, "y", p.top, "width", part.w, "height", y-p.top, "class", "gap")
-		for _, x := range []float64{part.x, part.x + part.w} {
-			p.tag("path", "d", "M"+px(x)+" "+px(p.top)+"V"+px(y+8), "class", "zig")
-		}
-		p.text(part.x+part.w/2, y+4, "mute mid", "⋯ "+Time(part.to-part.from)+" ⋯")
 	}
-	for _, d := range p.s.ticks(76) {
-		x := p.s.at(d)
-		p.tag("path", "d", "M"+px(x)+" "+px(y)+"v6", "class", "rule")
-		p.text(x, y+19, "mute mid", Time(d))
+	for _, d := range p.s.ticks(60) {
+		if x := p.s.at(d); p.write(labels, x, "mute", number(d.Seconds(), 4)+" s") {
+			p.tag("path", "d", "M"+px(x)+" "+px(p.bottom)+"v4", "class", "ask")
+		}
+	}
+}
+
+// write centres a text in a lane, unless it would cover an earlier one or leave the picture.
+func (p *picture) write(l *lane, x float64, class, words string) bool {
+	half := textWidth(words)/2 + 2
+	if x+half > p.width || slices.ContainsFunc(l.written, func(taken [2]float64) bool { return x-half < taken[1] && taken[0] < x+half }) {
+		return false
+	}
+	l.written = append(l.written, [2]float64{x - half, x + half})
+	p.text(x, l.y+max(12, l.h-3), class+" mid", words)
+	return true
+}
+
+// writeIn writes a text into a box of a lane, if it fits.
+func (p *picture) writeIn(l *lane, x, w float64, class, words string) {
+	if words != "" && textWidth(words)+5 <= w {
+		p.write(l, x+w/2, class, words)
 	}
 }
 
 // box returns the position and width of an interval. ok is false if the interval is outside the
 // window.
 func (p *picture) box(s timeline.Interval) (x, w float64, ok bool) {
-	if s.To < p.t.From || s.From > p.t.To {
+	if !p.t.Shows(s) {
 		return 0, 0, false
 	}
 	x = p.s.at(s.From)
 	return x, max(p.s.at(s.To)-x, 1.6), true
 }
-
-func (p *picture) host(l *lane) {
-	c := p.colour[l.name]
-	for _, g := range p.t.Grants {
-		if g.Host != l.name {
-			continue
-		}
-		label := "holds"
-		if g.Token > 0 {
-			label = fmt.Sprintf("token %d", g.Token)
-		}
-		p.bars(g.Belief, l.y+3, 15, c+" belief", g.Host+" believes that it holds the lock", label, "on")
-		p.bars(g.Promise, l.y+22, 10, c+" promise", "the servers have granted the lock to "+g.Host, "", "")
-	}
-	p.operations(l)
-	for _, x := range p.t.Exits {
-		if x.Host == l.name {
-			at := p.s.at(x.At)
-			p.titled(x.Host+" ended at "+Time(x.At), "rect", "x", at, "y", l.y, "width", width-margin-at, "height", l.h, "class", "gone")
-		}
-	}
-}
-
-func (p *picture) bars(all []timeline.Interval, y, h float64, class, title, label, labelClass string) {
-	for _, s := range all {
-		x, w, ok := p.box(s)
-		if !ok {
-			continue
-		}
-		p.titled(fmt.Sprintf("%s, %s to %s", title, Time(s.From), Time(s.To)), "rect", "x", x, "y", y, "width", w, "height", h, "rx", 2.0, "class", class)
-		if label != "" {
-			p.textInBox(x, w, y+h-4, labelClass, label)
-		}
-	}
-}
-
-// operations draws the requests of a host to the lock service. Refused acquires are ticks, and all
-// others are symbols.
-func (p *picture) operations(l *lane) {
-	last := -10.0
-	for _, a := range p.t.LockOps {
-		if a.Host != l.name {
-			continue
-		}
-		x := p.s.at(p.clip(a.To))
-		title := fmt.Sprintf("%s %s: %s, %s to %s", a.Host, a.Do, a.Result, Time(a.From), Time(a.To))
-		switch {
-		case a.Do == history.Acquire && a.Result != history.OK:
-			if x-last < 2.5 { // skip ticks that would overlap
-				continue
-			}
-			last = x
-			p.titled(title, "path", "d", fmt.Sprintf("M%s %sv8", px(x), px(l.y+40)), "class", "ask")
-		case a.Do == history.Acquire:
-			p.titled(title, "path", "d", fmt.Sprintf("M%s %sv12m0 -12l6 4l-6 4", px(x), px(l.y+38)), "class", "edge "+p.colour[l.name], "fill", "currentColor")
-		case a.Do == history.Extend:
-			p.titled(title, "path", "d", fmt.Sprintf("M%s %sl4 5l-4 5l-4 -5z", px(x), px(l.y+39)), "class", "promise "+p.colour[l.name])
-		default:
-			x = p.s.at(p.clip(a.From))
-			p.titled(title, "path", "d", fmt.Sprintf("M%s %sv12m0 -12l-6 4l6 4", px(x), px(l.y+38)), "class", "edge "+p.colour[l.name], "fill", "none")
-		}
-	}
-}
-
-// store draws the operations that reached the resource. The position of an operation is the latest
-// time at which it can have taken effect. This keeps the operations in order.
-func (p *picture) store(l *lane) {
-	y := l.y + 18
-	last := -100.0
-	for _, e := range p.t.Effects {
-		if e.To > p.t.To || e.To < p.t.From {
-			continue
-		}
-		x, c := p.s.at(e.To), p.colour[e.Host]
-		title := effectWords(e)
-		if from := p.s.at(e.From); x-from > 3 {
-			p.tag("path", "d", fmt.Sprintf("M%s %sH%s", px(from), px(y), px(x)), "class", "way "+c)
-		}
-		switch {
-		case !e.OK:
-			p.titled(title, "circle", "cx", x, "cy", y, "r", 7.0, "class", "no")
-			p.tag("path", "d", fmt.Sprintf("M%s %sl7 7m0 -7l-7 7", px(x-3.5), px(y-3.5)), "class", "cross")
-		case e.Do == history.Write:
-			p.titled(title, "circle", "cx", x, "cy", y, "r", 6.5, "class", "stored "+c)
-			if e.Stale {
-				p.tag("circle", "cx", x, "cy", y, "r", 9.5, "class", "harm")
-			}
-		default:
-			p.titled(title, "circle", "cx", x, "cy", y, "r", 3.5, "class", "read "+c)
-			continue
-		}
-		if told := slices.ContainsFunc(p.t.Moments, func(m timeline.Moment) bool { return m.Op == e.Op }); x-last > 30 || told && x-last > 16 {
-			last = x
-			if e.Token > 0 {
-				p.text(x, y+23, "mute mid", fmt.Sprintf("t%d", e.Token))
-			}
-			if e.OK {
-				p.text(x, y+35, "mute mid value", fmt.Sprintf("=%d", e.Value))
-			} else {
-				p.text(x, y+35, "mute mid value", "refused")
-			}
-		}
-	}
-}
-
-func effectWords(e timeline.Effect) string {
-	s := fmt.Sprintf("%s: %s of %d", e.Host, e.Do, e.Value)
-	if e.Token > 0 {
-		s += fmt.Sprintf(" with token %d", e.Token)
-	}
-	switch {
-	case !e.OK:
-		s += ", refused"
-	case e.Do == history.Write:
-		s += fmt.Sprintf(", accepted over %d", e.Before)
-	}
-	if e.Stale {
-		s += "; its grant was superseded"
-	}
-	return s + fmt.Sprintf(", sent at %s, in effect by %s", Time(e.From), Time(e.To))
-}
-
-// clip moves a time outside the window to the edge of the window.
-func (p *picture) clip(d time.Duration) time.Duration { return min(max(d, p.t.From), p.t.To) }

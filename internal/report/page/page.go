@@ -31,7 +31,7 @@ func View(base string) report.View { return report.View{Format: "html", Page: fo
 
 // WriteRun renders one run as a part of another page. That page must include CSS and document.BlockCSS.
 func WriteRun(w io.Writer, t *report.RunSummary) error {
-	_, err := io.WriteString(w, document.Fragment(folder("").Evidence(t, "run")...))
+	_, err := io.WriteString(w, document.Fragment(folder("").Evidence(t)...))
 	return err
 }
 

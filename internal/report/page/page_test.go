@@ -7,13 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/checker/timeline"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
@@ -145,7 +143,7 @@ func TestPage(t *testing.T) {
 	v := s.Verdict
 	for _, want := range []string{
 		"single/overrun guard none: violated", "Scenario: a holder works past its TTL.", "Redis server v=7.0.15",
-		"The worker that continued without the lock is to blame.", s.Repeat, "the lease of w", "both believed for",
+		"The worker that continued without the lock is to blame.", s.Repeat, "The lease of w", "both believed for",
 		fmt.Sprintf("the final value of the resource is %d, expected %d", v.Counts.Final, v.Counts.Expected), "one kernel and one clock",
 	} {
 		if !strings.Contains(page, want) {
@@ -155,12 +153,12 @@ func TestPage(t *testing.T) {
 	if bad := outside.FindString(page); bad != "" {
 		t.Errorf("the page loads something from outside: %s", bad)
 	}
-	if n := strings.Count(page, "<svg"); n != 2 {
+	if n := strings.Count(page, "<svg"); n != 3 { // the timeline has two widths
 		t.Errorf("%d pictures", n)
 	}
-	for _, m := range s.Timeline().Moments {
-		if !strings.Contains(page, fmt.Sprintf(`class="badgeno">%d</text>`, m.N)) || !strings.Contains(page, m.Words) {
-			t.Errorf("moment %d is not drawn and told: %s", m.N, m.Words)
+	for _, m := range s.Timeline().Steps.Moments() {
+		if !strings.Contains(page, fmt.Sprintf(`class="badgeno">%d</text>`, m.N)) || !strings.Contains(page, m.Sentence()) {
+			t.Errorf("moment %d is not drawn and told: %s", m.N, m.Clause)
 		}
 	}
 }
@@ -190,42 +188,6 @@ func TestFault(t *testing.T) {
 			t.Errorf("%q: %q, expected %q", blame, got, want)
 		}
 	}
-}
-
-// The numbers in the story match the numbers in the picture.
-func TestNumbers(t *testing.T) {
-	s := saved(t, overrun(6, "none"), manifest("none"))
-	d := report.NewDigest([]*results.Saved{s})
-	numbered := regexp.MustCompile(`([0-9.]+ ms) \[(\d+)\]`).FindAllStringSubmatch(number(d.Runs[0], s.Timeline()), -1)
-	for _, m := range numbered {
-		n, _ := strconv.Atoi(m[2])
-		if at := s.Timeline().Moments[n-1]; at.N != n || m[1] != fmtTime(at.T) {
-			t.Errorf("number %d, %s, stands behind %q", n, at.Words, m[1])
-		}
-	}
-	if len(numbered) < 2 {
-		t.Errorf("numbered: %q", numbered)
-	}
-}
-
-// If several moments have the same time, the story shows the number of the moment on the host or
-// node that it mentions.
-func TestNumbersAtOneTime(t *testing.T) {
-	const at = 73 * time.Millisecond
-	tl := &timeline.Timeline{Moments: []timeline.Moment{
-		{N: 1, Seq: 4, T: 10 * time.Millisecond, Lane: "n2"}, {N: 2, Seq: 5, T: at, Lane: "w1"}, {N: 3, Seq: 6, T: at, Lane: "n1"}, {N: 4, Seq: 7, T: at, Lane: "w1"},
-	}}
-	v := &checker.Verdict{Findings: []checker.Finding{{Events: []int64{4, 5, 6}}}}
-	told := &report.RunSummary{Saved: &results.Saved{Assessment: &results.Assessment{Verdict: v}},
-		Story: "w1 got the lock at 73 ms, cut-replication struck n2 at 10 ms, failover struck n1 at 73 ms; w1 went on at 74 ms"}
-	const want = "w1 got the lock at 73 ms [2], cut-replication struck n2 at 10 ms [1], failover struck n1 at 73 ms [3]; w1 went on at 74 ms"
-	if got := number(told, tl); got != want {
-		t.Error(got)
-	}
-}
-
-func fmtTime(d time.Duration) string {
-	return strings.TrimSuffix(strings.TrimRight(fmt.Sprintf("%.1f", float64(d.Round(100*time.Microsecond))/1e6), "0"), ".") + " ms"
 }
 
 // A run without a timeline still gets a page. There is no timeline if the run has no history or no

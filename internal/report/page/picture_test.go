@@ -23,11 +23,11 @@ guards: [none]
 expect: {none: {outcome: violated}}
 `
 	for moment, text := range map[string]string{
-		"clock-jump starts on n1": `
+		"The clock of n1 jumps 20 s forward": `
 lock: {system: single, ttl: 20s}
 order: [w2 acquires after w1 acquired, w1 reads at 6s, w2 reads at 6s]
 faults: [{fault: clock-jump, nodes: [n1], by: 20s, from: at 1s}]`,
-		"crash-node starts on n1": `
+		"n1 dies": `
 lock: {system: sentinel, ttl: 20s}
 nodes: {prefer: n2}
 order: [w1 acquires at 500ms, w2 acquires after w1 acquired, w1 reads at 6s, w2 reads at 6s]
@@ -49,7 +49,7 @@ faults:
 			t.Fatalf("%s: %+v", moment, v.Findings)
 		}
 		if !strings.Contains(render(t, run), moment) {
-			t.Errorf("the page lacks the moment %q: %+v", moment, run.Timeline().Moments)
+			t.Errorf("the page lacks the moment %q: %+v", moment, run.Timeline().Steps.Words())
 		}
 	}
 }

@@ -3,9 +3,11 @@ package targets
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -13,24 +15,48 @@ const mostLinks = 4
 
 // Words lists the targets. Many links, such as "w1>n2", become the two groups between which they run.
 func Words(all []string) string {
-	var links [][2]string
-	for _, target := range all {
-		if from, to, isLink := strings.Cut(target, ">"); isLink {
-			links = append(links, [2]string{from, to})
-		}
-	}
-	if len(links) <= mostLinks || len(links) < len(all) {
+	if len(all) <= mostLinks || linksOf(all) == nil {
 		return strings.Join(all, ", ")
 	}
-	words, isFirst := plural.Count(len(links), "link"), sides(links)
-	if slices.ContainsFunc(links, func(l [2]string) bool { return isFirst[l[0]] == isFirst[l[1]] }) {
-		return words
+	words := plural.Count(len(all), "link")
+	if one, other, isSplit := Sides(all); isSplit {
+		return fmt.Sprintf("%s between %s and %s", words, group(one), group(other))
+	}
+	return words
+}
+
+// linksOf returns nil unless each target is a link.
+func linksOf(all []string) (links [][2]string) {
+	for _, target := range all {
+		from, to, isLink := strings.Cut(target, ">")
+		if !isLink {
+			return nil
+		}
+		links = append(links, [2]string{from, to})
+	}
+	return links
+}
+
+// Ends returns where some links begin, and where they end.
+func Ends(all []string) (near, far []string, areLinks bool) {
+	for _, l := range linksOf(all) {
+		near, far = lists.AppendNew(near, l[0]), lists.AppendNew(far, l[1])
+	}
+	return near, far, near != nil
+}
+
+// Sides returns two sorted groups, if each link leads from one of them to the other.
+func Sides(all []string) (one, other []string, isSplit bool) {
+	links := linksOf(all)
+	isFirst := sides(links)
+	if links == nil || slices.ContainsFunc(links, func(l [2]string) bool { return isFirst[l[0]] == isFirst[l[1]] }) {
+		return nil, nil, false
 	}
 	groups := map[bool][]string{}
-	for name, side := range isFirst {
-		groups[side] = append(groups[side], name)
+	for _, name := range slices.Sorted(maps.Keys(isFirst)) {
+		groups[isFirst[name]] = append(groups[isFirst[name]], name)
 	}
-	return fmt.Sprintf("%s between %s and %s", words, group(groups[true]), group(groups[false]))
+	return groups[true], groups[false], true
 }
 
 // sides puts the ends of each link on different sides, if that is possible. A source that shares no server with the
@@ -57,7 +83,6 @@ func sides(links [][2]string) map[string]bool {
 
 func group(names []string) string {
 	const mostNames = 12
-	slices.Sort(names)
 	if more := len(names) - mostNames; more > 1 {
 		names = append(names[:mostNames], fmt.Sprint(more, " more"))
 	}

@@ -29,8 +29,8 @@ type Choice struct {
 	// of these nodes forward by Jump.For.
 	Pause, Cut, Jump Strike
 	FaultyNodes      int
-	// Fail starts a failover: a replica becomes the master, and the old master returns after
-	// Fail.For. How is the cause of the failover. If ReplicasCut is set, the replicas receive no
+	// Fail starts a failover: a replica becomes the master, and the old master returns Fail.For
+	// after that. How is the cause of the failover. If ReplicasCut is set, the replicas receive no
 	// writes before the failover, so these writes are lost.
 	Fail        Strike
 	How         string

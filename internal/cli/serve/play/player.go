@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/checker/timeline"
+	"lockchaos/checker/chain"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/report"
@@ -146,12 +146,12 @@ func (p Player) summary(c Choice, s *scenario.Scenario, a *Answer, start, end ti
 func headline(t *report.RunSummary, a *Answer) string {
 	v := a.Verdict
 	f := v.Failure()
-	late := slices.IndexFunc(a.Timeline.Grants, func(g timeline.Grant) bool {
-		return f != nil && f.ID == checker.StaleHolder && f.Blame == checker.BlameHolder && g.Grant == f.Grants[0]
+	late := slices.IndexFunc(v.Steps, func(s chain.Step) bool {
+		return f != nil && f.ID == checker.StaleHolder && f.Blame == checker.BlameHolder && s.Op == f.Grants[0]
 	})
 	switch {
 	case v.Outcome == checker.Violated && late >= 0:
-		return "violated: " + a.Timeline.Grants[late].Host + " kept working after it had lost the lock"
+		return "violated: " + v.Steps[late].Actor + " kept working after it had lost the lock"
 	case t.KeptData():
 		return "violated, but no data was lost. Blame: " + t.Blame
 	case v.Outcome == checker.Violated:

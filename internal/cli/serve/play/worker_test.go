@@ -65,8 +65,8 @@ func TestStaleHolder(t *testing.T) {
 	t.Parallel()
 	w, made := worker(t, patience, works)
 	bare := answer(t, w, task(t, firstExample))
-	if bare.Verdict.Outcome != checker.Violated || len(bare.Timeline.Moments) == 0 {
-		t.Errorf("%s without a guard, %d moments", bare.Verdict.Outcome, len(bare.Timeline.Moments))
+	if bare.Verdict.Outcome != checker.Violated || len(bare.Timeline.Steps) == 0 {
+		t.Errorf("%s without a guard, %d steps", bare.Verdict.Outcome, len(bare.Timeline.Steps))
 	}
 	fenced := answer(t, w, task(t, func(c *play.Choice) { c.Guard = "fence" }))
 	if fenced.Verdict.Outcome != checker.Safe || fenced.Verdict.Lock != checker.Violated || fenced.Verdict.Counts.Stale != 1 {

@@ -4,6 +4,7 @@ package redlock
 
 import (
 	"context"
+	_ "embed"
 	"sync/atomic"
 	"time"
 
@@ -11,6 +12,11 @@ import (
 
 	"lockchaos/internal/sys/concurrent"
 )
+
+// Source is the text of redlock.go, for a page that recommends it.
+//
+//go:embed redlock.go
+var Source string
 
 // Worker takes the steps of Lock one at a time, so that a history has each try.
 type Worker struct {

@@ -78,7 +78,7 @@ func (t table) whyDown(isBrief bool) (all []document.Block) {
 			case isBrief && brief != "" && isBuiltIn(l):
 				words = "Outage with " + l.Name + ": " + brief
 			default:
-				words += ": " + tally.Explained(c.Diagnosis)
+				words += ": " + tally.Explained(c.Diagnosis, t.manual)
 			}
 			all = slices.Concat(all, aside(words), t.setting(l, c.Diagnosis, &shown))
 		}
@@ -94,7 +94,7 @@ func (t table) whyStuck() (all []document.Block) {
 	for _, l := range t.locks {
 		var shown []*deployment.Advice
 		for _, d := range l.StuckCauses() {
-			words := "Why " + l.Name + " is stuck: " + tally.Explained(d)
+			words := "Why " + l.Name + " is stuck: " + tally.Explained(d, t.manual)
 			if d.Cause == diagnosis.Unknown {
 				words = "We do not know why " + l.Name + " is stuck."
 			}
@@ -105,10 +105,10 @@ func (t table) whyStuck() (all []document.Block) {
 }
 
 // causeSentences explains the main causes of one outage, or returns "" if they are unknown.
-func causeSentences(causes []diagnosis.Diagnosis) (words string) {
+func (t table) causeSentences(causes []diagnosis.Diagnosis) (words string) {
 	for _, d := range mainCauses(causes) {
 		if d.Cause != diagnosis.Unknown {
-			words = joined(words, "The cause: "+tally.Explained(d))
+			words = joined(words, "The cause: "+tally.Explained(d, t.manual))
 		}
 	}
 	return words
@@ -131,7 +131,7 @@ func (t table) setting(l *tally.Lock, d diagnosis.Diagnosis, shown *[]*deploymen
 	if a.Code == "" {
 		return decided(withoutSetting(*a))
 	}
-	return slices.Concat(snippet(*a, "To shorten the outages of "+l.Name), onUntried(l, a))
+	return slices.Concat(snippet(*a, "To shorten the outages of "+l.Name), t.onWrapper(a), onUntried(l, a))
 }
 
 // causeEvidence has each cause of each cell, with the traffic of one of its workers.

@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"slices"
 
+	"lockchaos/checker/diagnosis"
 	"lockchaos/checker/trial"
+	"lockchaos/internal/client/locks/redlock"
 	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/text/lists"
 )
 
 // This file shows the settings of a client. A reader gets a snippet only if it is needed, and otherwise a link.
@@ -48,11 +51,45 @@ func withoutSetting(a deployment.Advice) string {
 }
 
 // linkToSettings explains the row of the year that has other settings of a client.
-func linkToSettings(y *annual.Year) string {
-	if !slices.ContainsFunc(y.Columns, isCured) {
+func (t table) linkToSettings() string {
+	if !slices.ContainsFunc(t.r.Year.Columns, isCured) {
 		return ""
 	}
-	return "The client settings are in " + deployment.Manual + "."
+	return "The client settings are in " + t.manual + "."
+}
+
+// onWrapper follows a snippet, and says where the code is that it needs.
+func (t table) onWrapper(a *deployment.Advice) []document.Block {
+	if a.Client != deployment.Redsync {
+		return nil
+	}
+	return aside("The wrapper is in " + t.manual + ".")
+}
+
+// onThisPage is the manual of a page, which may be mailed to a reader who lacks our repository.
+const onThisPage = "the client settings below"
+
+// allSettings has each snippet to which a page refers.
+func (t table) allSettings() []document.Block {
+	var all []document.Block
+	var shown []string
+	needsWrapper := false
+	for _, l := range t.locks {
+		y := cmp.Or(t.r.Year, &annual.Year{})
+		cured := withCure(y, y.Find(l.Name))
+		needsWrapper = needsWrapper || l.Wait == tally.ForEachServer || slices.ContainsFunc(l.Bugs(), tally.Bug.IsOfBuiltIn) ||
+			slices.ContainsFunc(slices.Concat(l.Trials().Sum().Causes, l.StuckCauses()), func(d diagnosis.Diagnosis) bool { return d.Cause == diagnosis.WaitedForAll })
+		for _, a := range lists.NonZero(l.Fix, cured.Cure, cured.SecondCure) {
+			if a.Code != "" && !slices.Contains(shown, a.Code) {
+				all, shown = append(all, snippet(*a, "To shorten the outages of "+l.Name)...), append(shown, a.Code)
+				needsWrapper = needsWrapper || a.Client == deployment.Redsync
+			}
+		}
+	}
+	if needsWrapper {
+		all = append(all, folded(document.Page, "Our redsync wrapper, redlock.go", one(document.Listing{Text: redlock.Source}))...)
+	}
+	return folded(document.Page, "The client settings", all)
 }
 
 // clientSettings has a snippet for each lock that needs one.
@@ -70,6 +107,7 @@ func (t table) clientSettings() (all []document.Block) {
 			}
 			if first == nil {
 				all, first = append(all, snippet(*a, "To shorten the outages of "+l.Name)...), a
+				all = append(all, t.onWrapper(a)...)
 			} else {
 				all = append(all, secondSnippet(*a, *first)...)
 			}

@@ -115,6 +115,9 @@ func (w witness) ofJobs(row *tally.Row, k *catalogue.Fault) []document.Block {
 		checker.NotLinearizable: "Porcupine finds no legal order of the writes, even if each write without a reply stays open.",
 	}[x.Data]
 	blocks := append(aside(k.About), document.Paragraphs(document.Usual, story, onPorcupine)...)
+	if x.Exhibit != nil {
+		return append(w.told(joined(k.About, story), *x.Exhibit, x.Run, onPorcupine), w.repeat(k)...)
+	}
 	if x.Run != "" {
 		blocks = append(blocks, w.replay(x.Run)...)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"lockchaos/checker"
+	"lockchaos/checker/chain"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/commands/hammer/plan"
@@ -14,6 +15,7 @@ import (
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report/document"
+	"lockchaos/internal/report/drawing"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
@@ -49,6 +51,8 @@ func (t table) evidence(dir string) []document.Block {
 	return append(all, t.bugs(dir, true)...)
 }
 
+func seeksTwoHolders(x tally.Trial) bool { return x.SeeksTwoHolders() && x.Outcome != trial.Untested }
+
 // tries counts the staged faults that gave each lock to two workers.
 func (t table) tries() []document.Block {
 	var lines []line
@@ -57,7 +61,7 @@ func (t table) tries() []document.Block {
 			if !l.Applies(k) {
 				return cell{Text: notApplicable}
 			}
-			tries := l.Cell(k).Where(func(x tally.Trial) bool { return x.SeeksTwoHolders() && x.Outcome != trial.Untested })
+			tries := l.Cell(k).Where(seeksTwoHolders)
 			if len(tries) == 0 {
 				return cell{Text: "no such trial"}
 			}
@@ -82,6 +86,9 @@ func (t table) bugs(dir string, isAccepted bool) (all []document.Block) {
 			e, about := cmp.Or(m.Exhibit, &evidence.Exhibit{Story: m.Words + "."}), ""
 			if saved.Shrunk != nil && saved.Fewest != nil {
 				e, about = saved.Shrunk, "chaos has shrunk the round to "+plural.Count(*saved.Fewest, "fault")+", and the bug is still there."
+			}
+			if e.Steps() != nil {
+				about = joined(e.Story, about)
 			}
 			blocks := w.told(about, *e, cmp.Or(saved.File, saved.Run, m.Run))
 			all = append(all, document.Details{Summary: l.Name + ", the bug " + m.Title(), IsFolded: isAccepted, Class: "panel", Blocks: blocks})
@@ -132,6 +139,10 @@ func (w witness) onTries(k *catalogue.Fault) string {
 	if worst := tries.Worst(); worst != trial.Untested {
 		counted := tries.Deciding(worst)
 		words += fmt.Sprintf(" %d of %s had this outcome.", counted.With(worst).N(), plural.Either(counted.N(), "trial", "trials"))
+		seeking := tries.Where(seeksTwoHolders)
+		if worst != trial.Broke && seeking.N() > 0 && seeking.N() != counted.N() {
+			words += fmt.Sprintf(" That counts the trials that measured the work. %s for a second holder, and none found one.", plural.Either(seeking.N(), "trial looked", "trials looked"))
+		}
 		if n := tries.With(trial.Untested).N(); n > 0 {
 			words += fmt.Sprintf(" %s no evidence: %s.", plural.Either(n, "trial gives", "trials give"), tries.Explain())
 		}
@@ -151,33 +162,28 @@ func decidingTry(tries tally.Cell) tally.Trials {
 
 // ofTry takes the numbers from the result, so that they are those of the table.
 func (w witness) ofTry(about string, tries tally.Trials) []document.Block {
-	e := *cmp.Or(tries.Exhibit, new(evidence.Exhibit))
-	try := tally.Cell{tries}
-	switch {
-	case tries.Outcome == trial.Untested:
-		e.Story = joined(e.Story, "This trial does not count: "+try.Explain()+".")
-	case tries.StuckFence:
-		e.Story = joined(e.Story, "The fault reset the token counter, so the database rejected every new fencing token.")
-	case tries.Work == trial.Down && e.Service != nil && e.Service.Holds > 0:
-		e.Story = joined(e.Story, "Jobs were late for "+duration.Seconds(tries.Longest)+", and the delay did not end by itself.", e.Service.Words())
-	case tries.Work == trial.Down:
-		e.Story = joined(e.Story, "The work was down for "+duration.Seconds(tries.Longest)+", and did not recover by itself.")
-	case tries.WaitedForLease:
-		e.Story = joined(e.Story, "The other workers waited "+duration.Seconds(tries.Longest)+" for its lease to end. No lock with a lease does better.")
-	case tries.Work == trial.Held && e.DeadLease > 0:
-		e.Story = joined(e.Story, "The other workers waited "+duration.Seconds(e.DeadLease)+" for its lease to end, which is too short to count as an outage.")
-	case tries.Work != trial.Untested:
-		e.Story = joined(e.Story, "The work "+w.whatTheWorkDid(try)+".")
-	}
-	run := tries.Run
+	outcome, run := w.onOutcome(tries), tries.Run
 	if tries.Exhibit == nil {
-		e.Story, run = joined(e.Story, "The history of this trial was not saved, so the page has only its numbers."), ""
+		outcome, run = joined(outcome, "The history of this trial was not saved, so the page has only its numbers."), ""
 	}
-	for _, d := range mainCauses(tries.Causes) {
-		e.Timeline.Named = slices.Concat(e.Timeline.Named, d.Workers[:min(1, len(d.Workers))])
+	return w.told(about, *cmp.Or(tries.Exhibit, new(evidence.Exhibit)), run, outcome, w.causeSentences(tries.Causes))
+}
+
+// onOutcome says what a trial did to the work, or returns "".
+func (w witness) onOutcome(tries tally.Trials) string {
+	switch try := (tally.Cell{tries}); {
+	case tries.Outcome == trial.Untested:
+		return "This trial does not count: " + try.Explain() + "."
+	case tries.StuckFence:
+		return "The fault reset the token counter, so the database rejected every new fencing token."
+	case tries.Work == trial.Down:
+		return "Jobs were late until the repair. The outage cost a worker " + duration.Seconds(tries.Longest) + " on average."
+	case tries.WaitedForLease:
+		return "The other workers only waited for a lease to end, which cost each of them " + duration.Seconds(tries.Longest) + " on average. No lock with a lease does better."
+	case tries.Work != trial.Untested:
+		return "The work " + w.whatTheWorkDid(try) + "."
 	}
-	const belowPicture = 3
-	return slices.Insert(w.told(about, e, run), belowPicture, document.Paragraphs(document.Usual, causeSentences(tries.Causes))...)
+	return ""
 }
 
 // ofGuard shows the first wrong write. Without one, it shows a stuck fence, or else two holders that did no harm.
@@ -197,18 +203,18 @@ func (w witness) ofGuard(row *tally.Row) []document.Block {
 		about = joined(about, w.onWeakFence(row))
 	}
 	harmful := slices.IndexFunc(row.Examples, func(x tally.Incident) bool { return x.Lost > 0 })
-	refused := slices.IndexFunc(row.Examples, func(x tally.Incident) bool { return x.Timeline.Refused != nil })
-	shown := aside(about)
+	refused := slices.IndexFunc(row.Examples, func(x tally.Incident) bool { return len(x.Steps().Only(chain.Refused)) > 0 })
+	blocks := aside(about)
 	switch stuck := row.StuckFences(); {
 	case harmful >= 0:
-		shown = w.told(about, row.Examples[harmful].Exhibit, row.Examples[harmful].Run)
+		blocks = w.told(about, row.Examples[harmful].Exhibit, row.Examples[harmful].Run)
 	case len(stuck) > 0:
-		shown = w.ofTry(about, stuck[0])
+		blocks = w.ofTry(about, stuck[0])
 	case len(row.Examples) > 0:
 		x := row.Examples[max(0, refused)]
-		shown = w.told(about, x.Exhibit, x.Run)
+		blocks = w.told(about, x.Exhibit, x.Run)
 	}
-	return slices.Concat(shown, w.repeat(nil))
+	return slices.Concat(blocks, w.repeat(nil))
 }
 
 // onWeakFence says why the fence of a row lets data go wrong, and which guards hold. It returns "" for any other guard.
@@ -221,15 +227,25 @@ func (t table) onWeakFence(row *tally.Row) string {
 	return fmt.Sprintf("%s Use the guard %s or %s.", form.Weakness(), work.BestGuard(true), work.BestGuard(false))
 }
 
-// told has the story of an exhibit, its picture, its faults, and the command that replays its run or failure file.
-func (w witness) told(about string, e evidence.Exhibit, run string) []document.Block {
-	return append([]document.Block{
-		document.Paragraph{Text: about, Style: document.Aside},
-		document.Paragraph{Text: joined(e.Story, e.Votes)},
-		timeline(w.r, e),
-		document.Paragraph{Text: onClash(e.Clash)},
-		document.List{Title: "How chaos injected the fault, and confirmed its effect:", Items: document.Items(e.Proofs...), Style: document.Aside},
-	}, w.replay(run)...)
+// told has the picture and the steps of an exhibit, some remarks, its faults, and the command that replays its run or
+// failure file.
+func (w witness) told(about string, e evidence.Exhibit, run string, remarks ...string) []document.Block {
+	return slices.Concat(
+		aside(about),
+		shown(e, ""),
+		document.Paragraphs(document.Usual, append(remarks, onClash(e.Clash))...),
+		one(document.List{Title: "How chaos injected the fault, and confirmed its effect:", Items: document.Items(e.Proofs...), Style: document.Aside}),
+		w.replay(run),
+	)
+}
+
+// shown has the picture of an exhibit with its steps, or else with its story. note begins the caption.
+func shown(e evidence.Exhibit, note string) []document.Block {
+	story := joined(e.Story, e.Votes)
+	if e.Steps() != nil {
+		story = ""
+	}
+	return []document.Block{drawing.Story(e.Timeline.Timeline, note), document.Paragraph{Text: story}}
 }
 
 // shareCommand saves the most telling violation as a failure file. It is "" if the answer has a better offer: random

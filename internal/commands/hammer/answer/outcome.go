@@ -112,7 +112,7 @@ func (t table) conditionsOf(l *tally.Lock, k *catalogue.Fault, tries tally.Cell)
 	case k == catalogue.LateCommand && slices.ContainsFunc(l.Bugs(), func(m tally.Bug) bool { return isInFootnote(l, m) }):
 		all = append(all, "Known bug "+knownbug.LateRelease+". WithTries(1) fixes it: see docs/bugs.md.")
 	case l.Wait == tally.ForEachServer && k.Silences && tries[0].Outcome == trial.Down:
-		all = append(all, "With stock redsync. Our redsync wrapper fixes it: see docs/clients.md.")
+		all = append(all, "With stock redsync. Our redsync wrapper fixes it: see "+t.manual+".")
 	}
 	return all
 }

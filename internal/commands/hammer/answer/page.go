@@ -19,11 +19,12 @@ import (
 var pageCSS string
 
 // CSS has the classes of a page.
-var CSS = drawing.CSS + drawing.CourseCSS + drawing.CalmCSS + pageCSS
+var CSS = drawing.CSS + drawing.CourseCSS + pageCSS
 
 // Page returns the answer for a browser or a printer. Its commands name the runs in dir, which may be "".
 func Page(r *tally.Result, dir string) document.Document {
 	t := tableOf(r)
+	t.manual = onThisPage
 	d := t.decision()
 	bugs := t.bugs(dir, false)
 	pictures := slices.Concat(bugs, t.bestPicture(joined(d.onLock, d.moreOnLock), bugs != nil),
@@ -44,6 +45,7 @@ func Page(r *tally.Result, dir string) document.Document {
 		t.whyDown(false),
 		t.remarks(filepath.Join(dir, tally.Page), t.links()),
 		t.clientSettings(),
+		t.allSettings(),
 		folded(document.Comment, "The trials behind the table", t.tries()),
 		folded(document.Page, "The whole test", t.plots()),
 		folded(document.Page, "The evidence for each cell", t.evidence(dir)),
@@ -138,9 +140,7 @@ func (t table) bestPicture(onLock string, hasBug bool) []document.Block {
 	if best.isFailure || best.Lost == 0 {
 		question = "How did two workers get the lock?"
 	}
-	figure := timeline(t.r, best.Exhibit)
-	figure.Caption = joined(nameOf(best.row)+": "+best.Story, figure.Caption)
-	return panel("panel", question, conclusion, one(figure))
+	return panel("panel", question, conclusion, shown(best.Exhibit, nameOf(best.row)+"."))
 }
 
 // candidate is an incident that the first screen could show.

@@ -5,15 +5,7 @@ import (
 	"time"
 
 	"lockchaos/internal/commands/hammer/annual"
-	"lockchaos/internal/commands/hammer/evidence"
 )
-
-func TestTheLabelMarksTheWriteThatLostMost(t *testing.T) {
-	timeline := evidence.Timeline{Values: [][2]int64{{10, 5}, {20, 4}, {30, 20}, {40, 6}, {50, 5}}, Wrong: []int64{20, 40, 50}}
-	if at, isFound := worstWrite(timeline); at != 40 || !isFound {
-		t.Error(at, isFound)
-	}
-}
 
 func TestMinutesStandOnTheirSideOfTheBudget(t *testing.T) {
 	const usual = 3153600 * time.Millisecond // 52.56 minutes

@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/timeline"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/report/drawing"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 )
 
@@ -27,7 +29,8 @@ func (t table) porcupine(dir string) []document.Block {
 		"Each bar runs from a worker's lock to its unlock. Red marks two holders: no such order exists for them, so mutual exclusion was violated.")
 	for _, l := range t.locks {
 		if x := l.Confirmed(); x != nil {
-			drawn := picture(clashCourse(x.Clash))
+			holds := clashTimeline(x.Clash)
+			drawn := drawing.ForEachWidth(drawing.Timeline(holds, drawing.Screen), drawing.Timeline(holds, drawing.Phone))
 			drawn.Title = l.Name + ": " + tally.KindNamed(x.Kind).Title
 			all = append(all, document.Figure{Pictures: []document.Picture{drawn}, Caption: onClash(x.Clash)})
 		}
@@ -36,25 +39,22 @@ func (t table) porcupine(dir string) []document.Block {
 	return one(document.Details{ID: porcupineID, Class: "porcupine", From: document.Page, Summary: "What Porcupine found", IsFolded: true, Blocks: all})
 }
 
-// clashCourse has a lane for each hold. The last one is that of the rival.
-func clashCourse(c *checker.Clash) drawing.Course {
-	k := drawing.Course{Width: halfWide}
+// clashTimeline has a lane for each hold. The last one is that of the rival.
+func clashTimeline(c *checker.Clash) *timeline.Timeline {
+	t := new(timeline.Timeline)
 	if len(c.Holds) == 0 {
-		return k
+		return t
 	}
 	rival := c.Holds[len(c.Holds)-1]
 	from, to, bothUntil := rival.From, rival.To, rival.To
 	for _, h := range c.Holds {
 		from, to, bothUntil = min(from, h.From), max(to, h.To), min(bothUntil, h.To)
-	}
-	both := drawing.Span{Name: "two holders", Colour: red, From: rival.From.Seconds(), To: bothUntil.Seconds()}
-	for _, h := range c.Holds {
-		bars := []drawing.Span{{From: h.From.Seconds(), To: h.To.Seconds()}, {Colour: 1, From: both.From, To: both.To}}
-		k.Panels = append(k.Panels, drawing.Panel{Name: h.Worker, Height: laneHeight, Bars: bars})
+		t.Hosts = lists.AppendNew(t.Hosts, h.Worker)
+		t.Grants = append(t.Grants, timeline.Grant{Host: h.Worker, Promise: []timeline.Interval{{From: h.From, To: h.To}}})
 	}
 	margin := max((to-from)/8, 10*time.Millisecond)
-	k.From, k.To, k.Bands = max(from-margin, 0).Seconds(), (to + margin).Seconds(), []drawing.Span{both}
-	return k
+	t.From, t.To, t.Overlaps = max(from-margin, 0), to+margin, []timeline.Interval{{From: rival.From, To: bothUntil}}
+	return t
 }
 
 // onClash says what Porcupine has found for two holders, or returns "". c may be nil.

@@ -60,7 +60,7 @@ func (t table) comebacks() (all []document.Block) {
 	for _, l := range t.locks {
 		for _, k := range t.moves() {
 			if s := l.Service(k); s.NeedsRemedy() {
-				why := causeSentences(l.Cell(k).Sum().Causes)
+				why := t.causeSentences(l.Cell(k).Sum().Causes)
 				all = slices.Concat(all, decided(joined(t.happened(l, k, s), why)), remedy(l.Remedy(k), k, s, why != ""))
 			}
 		}

@@ -174,7 +174,7 @@ func (t table) ends() (all []document.Block) {
 			continue
 		}
 		words, blamesClient := t.onEnd(end)
-		why := causeSentences(l.Rows[0].Causes)
+		why := t.causeSentences(l.Rows[0].Causes)
 		all = append(all, decided(joined(l.Name+": "+words, why))...)
 		if k := l.FailoverMet(); blamesClient {
 			all = append(all, remedy(l.Remedy(k), k, &tally.Service{Never: 1}, why != "")...)

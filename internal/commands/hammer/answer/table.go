@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
@@ -63,9 +64,11 @@ type table struct {
 	r      *tally.Result
 	locks  []*tally.Lock
 	search *Search // nil unless the counts are those of versus
+	// manual says where the reader finds the settings of a client.
+	manual string
 }
 
-func tableOf(r *tally.Result) table { return table{r: r, locks: r.Locks()} }
+func tableOf(r *tally.Result) table { return table{r: r, locks: r.Locks(), manual: deployment.Manual} }
 
 // whatBreaks is the first part of the answer.
 func (t table) whatBreaks() document.Table {

@@ -260,7 +260,7 @@ func (t table) yearTerms() (all []document.Block) {
 			legend = fmt.Sprintf("%s Fits the budget of %s minutes.", fitMark, budgetOf(y))
 		}
 		all = slices.Concat(
-			aside(joined(legend, linkToSettings(y)), joined(yearTimeouts(y), basisOf(y))),
+			aside(joined(legend, t.linkToSettings()), joined(yearTimeouts(y), basisOf(y))),
 			beyondScreen(aside(yearLoad(y))),
 			aside(onJobs(y), onHiddenExpiries(y), onStandIns(y)),
 			beyondScreen(aside(onManaged(y))),

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"lockchaos/internal/commands/hammer/annual"
-	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/plural"
@@ -51,7 +50,7 @@ func (t table) yearChart() []document.Block {
 		caption += " A range means that a worker had not recovered when the test ended a long fault early."
 	}
 	if withSettings != nil {
-		caption += " Downtime in minutes with the client settings of " + deployment.Manual + ": " + plural.List(withSettings, "and") + "."
+		caption += " Downtime in minutes with " + t.manual + ": " + plural.List(withSettings, "and") + "."
 	}
 	return one(document.Figure{Pictures: []document.Picture{{SVG: chart + "</div>"}}, Caption: caption})
 }

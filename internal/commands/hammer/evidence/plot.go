@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"lockchaos/checker/trial"
+	"lockchaos/internal/commands/hammer/plan"
 )
 
 // Plot is the course of one run, or of several in a row.
@@ -71,12 +72,12 @@ func (s *Source) Plot() Plot {
 			p.Points[i] = p.Points[i-1]
 		}
 	}
-	for _, f := range s.faults {
-		if f.TookEffect && s.isScripted { // random faults would cover the plot
-			p.Bands = append(p.Bands, f.band())
+	for _, t := range s.v.Trials {
+		if k := plan.KindOf(t); t.TookEffect && k != nil && k != plan.Random { // random faults would cover the plot
+			p.Bands = append(p.Bands, Band{k.Name, t.From, t.End()})
 		}
-		if t := f.Scripted; t != nil && (t.Work == trial.Down || t.Work == trial.Stuck) {
-			p.Downtimes = append(p.Downtimes, Downtime{t.Work, f.Late.From, f.Late.End()})
+		if t.Scripted != nil && (t.Work == trial.Down || t.Work == trial.Stuck) {
+			p.Downtimes = append(p.Downtimes, Downtime{t.Work, t.Late.From, t.Late.End()})
 		}
 	}
 	return p

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
+	"lockchaos/faults"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/duration"
@@ -19,16 +20,13 @@ import (
 // This file tells how the faults of an exhibit were made, and what we then observed.
 
 // proofs has a sentence for each step of some faults, in the order of time.
-func (s *Source) proofs(faults ...*fault) (all []string) {
+func (s *Source) proofs(some []*facts.Fault) (all []string) {
 	said := map[*history.Event]string{}
 	var steps []*history.Event
-	for _, f := range faults {
-		for _, p := range f.parts {
-			for _, e := range p.Steps {
-				said[e] = s.onStep(p, e.Fault)
-				if said[e] != "" {
-					steps = append(steps, e)
-				}
+	for _, f := range some {
+		for _, e := range f.Steps {
+			if said[e] = s.onStep(f, e.Fault); said[e] != "" {
+				steps = append(steps, e)
 			}
 		}
 	}
@@ -73,6 +71,14 @@ func (s *Source) onStep(p *facts.Fault, step *history.FaultStep) string {
 		return "chaos saw that " + observed(step.Proof)
 	}
 	return "chaos could not prove " + nounOf(p) + ": " + step.Proof
+}
+
+func nounOf(f *facts.Fault) string {
+	k, _ := faults.Find(f.Name)
+	if f.Targets == nil {
+		return k.Noun
+	}
+	return k.Noun + " (" + strings.ReplaceAll(targets.Words(f.Targets), ">", "→") + ")"
 }
 
 // clauses rewords the measurements of a history. A measurement that none matches is a clause already.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/checker"
+	"lockchaos/checker/chain"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/engine/accept"
 	"lockchaos/internal/engine/libraries/knownbug"
@@ -63,7 +64,7 @@ func (r *Result) Accepts(m Bug) bool {
 func (c *counter) countBugs() {
 	n := c.counts
 	for _, b := range c.Verdict.Bugs {
-		m := Bug{Name: b.Name, Words: c.Evidence.WithFaults(b), Run: c.Dir, From: b.From, To: b.To}
+		m := Bug{Name: b.Name, Words: withFaults(b), Run: c.Dir, From: b.From, To: b.To}
 		c.lookUp(&m, b)
 		switch b.Certainty {
 		case checker.Proved:
@@ -78,6 +79,11 @@ func (c *counter) countBugs() {
 	for i := range n.Bugs {
 		n.Bugs[i].Runs = 1
 	}
+}
+
+// withFaults returns the words of a bug, and then the start of each fault that led to it.
+func withFaults(b checker.Bug) string {
+	return strings.TrimSuffix(strings.TrimSpace(b.Words+". "+b.Steps.Only(chain.FaultBegins).Words()), ".")
 }
 
 // lookUp names the known bug of a built-in lock. For a library at its defaults, it does so only if a fault has aimed at

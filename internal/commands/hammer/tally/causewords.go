@@ -14,9 +14,9 @@ import (
 // This file words the cause of an outage, and its general fix. Each sentence holds for any client.
 // A fix must be safe for a reader who follows nothing else. On a shared client, a timeout can run an INCR twice.
 
-// Explained is like Observed, with a full stop and the general fix.
-func Explained(d diagnosis.Diagnosis) string {
-	return strings.TrimSpace(Observed(d) + ". " + generalFix(d))
+// Explained is like Observed, with a full stop and the general fix. manual says where our snippets are.
+func Explained(d diagnosis.Diagnosis, manual string) string {
+	return strings.TrimSpace(Observed(d) + ". " + generalFix(d, manual))
 }
 
 // Brief has the cause and its fix in few words, for a built-in lock, or is "".
@@ -107,7 +107,7 @@ func onBlocker(d diagnosis.Diagnosis) string {
 func onCauses(all []diagnosis.Diagnosis) (words string) {
 	for _, d := range all {
 		if d.Cause != diagnosis.Unknown {
-			words += ". The cause: " + strings.TrimSuffix(Explained(d), ".")
+			words += ". The cause: " + strings.TrimSuffix(Explained(d, deployment.Manual), ".")
 		}
 	}
 	return words
@@ -138,7 +138,7 @@ func lastError(d diagnosis.Diagnosis) string {
 }
 
 // generalFix returns "" for an unknown cause.
-func generalFix(d diagnosis.Diagnosis) string {
+func generalFix(d diagnosis.Diagnosis, manual string) string {
 	switch d.Cause {
 	case diagnosis.NoServer:
 		return "No client setting helps."
@@ -152,7 +152,7 @@ func generalFix(d diagnosis.Diagnosis) string {
 	case diagnosis.DemotedPrimary:
 		return onLockClient + "reconnect after READONLY."
 	case diagnosis.WaitedForAll:
-		return "With redsync, use our wrapper in " + deployment.Manual + ". Otherwise, give each server a separate client for locks, with a timeout much shorter than the lease." + onTimeouts(d)
+		return "With redsync, use our wrapper in " + manual + ". Otherwise, give each server a separate client for locks, with a timeout much shorter than the lease." + onTimeouts(d)
 	case diagnosis.ExpiredSession:
 		if d.Closed {
 			return "Create a new connection whenever the old one has ended."

@@ -16,7 +16,7 @@ func TestEachFixIsSafeAlone(t *testing.T) {
 		for _, layout := range []string{"", diagnosis.Sentinel, diagnosis.Cluster, diagnosis.OneAddress} {
 			for _, hung := range []string{"", "acquire"} {
 				d := diagnosis.Diagnosis{Cause: cause, Layout: layout, Hung: hung}
-				for _, fix := range []string{Brief(d), generalFix(d)} {
+				for _, fix := range []string{Brief(d), generalFix(d, "the manual")} {
 					if !changesClient.MatchString(fix) {
 						continue
 					}

@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/trial"
+	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/results"
@@ -28,6 +29,8 @@ type Jobs struct {
 	Run   string        `json:"run,omitempty"`
 	Story string        `json:"story,omitempty"`
 	At    time.Duration `json:"at,omitempty"`
+	// Exhibit shows one job of that trial.
+	Exhibit *evidence.Exhibit `json:"exhibit,omitempty"`
 	// Flaw says why a fault had no proven effect.
 	Flaw string `json:"flaw,omitempty"`
 }
@@ -62,7 +65,7 @@ func (j Jobs) Words() string {
 func (c *Counts) addJobs(kind string, more Jobs) (keep bool) {
 	sum, isKnown := c.Jobs[kind]
 	if keep = !isKnown || more.AreDamaged() && !sum.AreDamaged() || more.IsTested() && !sum.IsTested(); keep {
-		sum.Run, sum.Story, sum.At = more.Run, more.Story, more.At
+		sum.Run, sum.Story, sum.At, sum.Exhibit = more.Run, more.Story, more.At, more.Exhibit
 	}
 	sum.Add(more.Jobs)
 	sum.Data, sum.Flaw = checker.WorseAnswer(sum.Data, more.Data), cmp.Or(sum.Flaw, more.Flaw)
@@ -88,7 +91,7 @@ func (c *counter) countJobs() {
 	if k == nil {
 		return
 	}
-	x := Jobs{Jobs: *cmp.Or(t.Jobs, new(trial.Jobs)), Data: c.Verdict.Data(), Run: c.Dir, Flaw: t.Flaw}
+	x := Jobs{Jobs: *cmp.Or(t.Jobs, new(trial.Jobs)), Data: c.Verdict.Data(), Run: c.Dir, Flaw: t.Flaw, Exhibit: c.Evidence.OfJob(t)}
 	if f := lists.Find(c.Verdict.Findings, func(f checker.Finding) bool { return checker.OfJob(f.ID) }); f.ID != "" {
 		x.Story, x.At = prose.Capital(f.Words)+".", f.At
 	}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"lockchaos/checker/chain"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/commands/hammer/plan"
@@ -144,6 +145,7 @@ func (row *Row) HasGap() bool { return row.gap() != nil }
 type Evidence struct {
 	Kind  string        `json:"kind"`
 	Story string        `json:"story"`
+	Steps chain.Chain   `json:"steps,omitempty"`
 	Run   string        `json:"run"`
 	From  time.Duration `json:"from"`
 	To    time.Duration `json:"to"`
@@ -163,7 +165,7 @@ func (c *Counts) EvidenceOf(kind string) *Evidence {
 		return &Evidence{Kind: kind, Story: m.Words + ".", Run: m.Run, From: m.From, To: m.To}
 	}
 	if x := c.Example(kind); x != nil {
-		return &Evidence{Kind: kind, Story: x.Story, Run: x.Run, From: x.At, To: x.Until}
+		return &Evidence{Kind: kind, Story: x.Story, Steps: x.Steps(), Run: x.Run, From: x.At, To: x.Until}
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ func (row *Row) Drop(run *Counts) {
 	}
 	bare.Jobs = nil
 	for kind, x := range run.Jobs {
-		x.Run = ""
+		x.Run, x.Exhibit = "", nil
 		bare.addJobs(kind, x)
 	}
 	for _, p := range []**Problem{&bare.Wrong, &bare.Stuck, &bare.Gap, &bare.Error} {
