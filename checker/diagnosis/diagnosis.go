@@ -55,6 +55,8 @@ type Diagnosis struct {
 	Hung   string `json:"hung,omitempty"`
 	Failed int    `json:"failed,omitempty"`
 	Error  string `json:"error,omitempty"`
+	// OnSentinel is set with DeadConnection if the server for which the worker waited is a Sentinel.
+	OnSentinel bool `json:"on_sentinel,omitempty"`
 	// LostSentinel is set with DeadConnection if the worker knew only this Sentinel, and lost it together with the master.
 	LostSentinel string `json:"lost_sentinel,omitempty"`
 	// Closed is set if the session that had ended was a connection.

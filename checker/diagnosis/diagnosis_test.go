@@ -122,6 +122,20 @@ func TestAHungCallNamesTheSentinelThatDiedWithTheMaster(t *testing.T) {
 	}
 }
 
+func TestAHungCallNamesTheServerThatItWaitsForNow(t *testing.T) {
+	lines := fault("f1", "pause-node", "n1 s1") + "2000 master n2 s2\n1100- w1 acquire\n"
+	master := link{Node: "n1", Open: 1, Waiting: 1, WaitingSince: ms(1100)}
+	for want, sentinel := range map[string]link{
+		"s1": {Node: "s1", Open: 1, Waiting: 1, WaitingSince: ms(2500), Opened: count(1, 2490)},
+		"n1": {Node: "s1", Open: 1, Waiting: 1, WaitingSince: ms(2500)}, // only the ping of its subscription
+	} {
+		got := diagnose(t, "sentinel", lines, []link{master, sentinel})[0]
+		if got.Cause != diagnosis.DeadConnection || got.Servers[0] != want || got.OnSentinel != (want == "s1") {
+			t.Errorf("expected a wait for %s, got %+v", want, got)
+		}
+	}
+}
+
 // diagnose returns the causes of an outage of w1, which has these links.
 func diagnose(t *testing.T, layout, lines string, links []link) []diagnosis.Diagnosis {
 	t.Helper()

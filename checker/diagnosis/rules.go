@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker/outage"
 	"lockchaos/internal/history"
 	"lockchaos/internal/text/lazy"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/redact"
 )
 
@@ -185,19 +186,27 @@ func (w *worker) staleTopology() *Diagnosis {
 // blocking has the commands that a healthy server may answer late. So may a server that is no Redis.
 var blocking = []string{"WAIT", "WAITAOF", "BLPOP", "BRPOP", "BRPOPLPUSH", "BLMOVE", "BLMPOP", "BZPOPMIN", "BZPOPMAX", "XREAD", "other"}
 
-// deadLink returns a link on which the worker still waits for a reply that will not come, or nil.
+// deadLink returns a link on which the worker still waits for a reply that will not come, or nil. A client that has
+// dialled a Sentinel after its wait for the master began has given up that wait, and waits for the Sentinel.
 func (w *worker) deadLink() *history.LinkTraffic {
-	i := slices.IndexFunc(w.links, func(l history.LinkTraffic) bool {
+	dead := lists.Where(w.links, func(l history.LinkTraffic) bool {
 		isUnseen := l.WaitingSince == 0
 		if l.Waiting == 0 || !isUnseen && w.To-l.WaitingSince < longWait {
 			return false
 		}
 		return isUnseen || w.isAway(l.Node) || !slices.Contains(w.granting, l.Node) || w.Traffic.Redis && !slices.Contains(blocking, l.Command)
 	})
-	if i < 0 {
+	if dead == nil {
 		return nil
 	}
-	return &w.links[i]
+	isLater := func(l history.LinkTraffic) bool {
+		return w.isSentinel(l.Node) && w.isAway(l.Node) && dead[0].WaitingSince > 0 && l.Opened.Last > dead[0].WaitingSince && w.To-l.Opened.Last > longestBackoff
+	}
+	return &dead[max(0, slices.IndexFunc(dead, isLater))]
+}
+
+func (w *worker) isSentinel(node string) bool {
+	return w.layout() == Sentinel && !slices.Contains(w.Traffic.Servers, node)
 }
 
 // lostSentinel returns the only Sentinel to which the worker was connected, if a fault has taken it away, or "".
@@ -215,7 +224,7 @@ func (w *worker) deadConnection() *Diagnosis {
 	if l == nil || w.Traffic.Redis && w.needed == 1 && w.wasAnswered() { // the dead connection is a spare one
 		return nil
 	}
-	d := Diagnosis{Cause: DeadConnection, Servers: []string{l.Node}, Master: w.master()}
+	d := Diagnosis{Cause: DeadConnection, Servers: []string{l.Node}, Master: w.master(), OnSentinel: w.isSentinel(l.Node)}
 	if o := w.hung(); o != nil && len(w.failed(w.lately())) == 0 {
 		d.Hung, d.For = string(o.Call.Do), w.To-o.Call.T
 		d.LostSentinel = w.lostSentinel()

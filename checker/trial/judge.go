@@ -42,6 +42,8 @@ type Progress struct {
 	// Causes says why the workers of Stuck, KeptKey or Stranded did not get the lock again. After a Gap because of a
 	// busy machine, it has only the causes that no load explains.
 	Causes []diagnosis.Diagnosis `json:"causes,omitempty"`
+	// Errors is set with Stuck or Gap.
+	Errors []CommonError `json:"errors,omitempty"`
 	// Client is the name that the Redis client of an adapter has announced.
 	Client string `json:"client,omitempty"`
 	// Journal is nil unless the run was on the user's own Redis.
@@ -143,6 +145,7 @@ func (j *Judge) Judge(violations []Violation) ([]Trial, *Progress) {
 		p.Gap = j.gap()
 	}
 	j.diagnose(p, trials)
+	j.addErrors(p, trials)
 	for i, f := range j.faults {
 		trials[i].Steps, trials[i].JobSteps = j.stepsOf(f, &trials[i]), j.jobSteps(f)
 	}

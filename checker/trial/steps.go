@@ -40,7 +40,7 @@ func (j *Judge) stepsOf(f *fault, t *Trial) chain.Chain {
 	if t.Work == Down && f.strike().NeedsRepair() {
 		served := j.served(f)
 		all = append(all, chain.Step{
-			At: j.repairOf(f.strike()), What: chain.Served, N: t.Grants, Workers: served, Shut: max(0, j.meter.Workers-len(served)),
+			At: j.repairOf(f.strike()), What: chain.Served, N: t.Meanwhile.N, Workers: served, Shut: max(0, j.meter.Workers-len(served)),
 		})
 	}
 	return all.Sorted()

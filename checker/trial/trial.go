@@ -76,10 +76,17 @@ type Scripted struct {
 	ShutOut bool   `json:"shut_out,omitempty"`
 	Saw     string `json:"saw,omitempty"`
 	Hung    bool   `json:"hung,omitempty"`
-	// Grants counts those between the strike and its repair, if the work was down.
-	Grants int `json:"grants,omitempty"`
+	// Meanwhile is set if the work was down. Errors is set if it was down or stuck, or if the trial is untested.
+	Meanwhile *Grants       `json:"meanwhile,omitempty"`
+	Errors    []CommonError `json:"errors,omitempty"`
 	// Unanswered is the longest time in which the servers gave a worker no proper answer.
 	Unanswered time.Duration `json:"unanswered,omitempty"`
+}
+
+// Grants counts those between a strike and its repair, which came after Length.
+type Grants struct {
+	N      int           `json:"grants"`
+	Length time.Duration `json:"length"`
 }
 
 // Span is a time of a run.

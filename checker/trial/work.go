@@ -35,7 +35,8 @@ func (j *Judge) workIn(f *fault, o outage.Outage, end time.Duration) Scripted {
 	case j.costsOnlyALease(f, end):
 		s.Work, s.WaitedForLease = Held, isOutage
 	case j.isDown(f, o):
-		s.Work, s.ShutOut, s.Grants = Down, j.hasShutOut(f), len(j.grantsDuring(f))
+		s.Work, s.ShutOut = Down, j.hasShutOut(f)
+		s.Meanwhile = &Grants{len(j.grantsDuring(f)), j.repairOf(f.strike()) - struck}
 		s.Saw, s.Hung = j.meter.Saw(j.repairOf(f.strike())), j.hasHungCall(f)
 	case !j.hasWorked(struck, end):
 		return untested(NoRival)

@@ -76,7 +76,7 @@ func (p *Plan) findKey(ctx context.Context, batch runner.Batch, l *lock, run *fa
 	written := lockkey.Written(run.History.Events)
 	switch {
 	case len(run.Grants) == 0:
-		return "one worker alone did not get the free lock" + tally.OnTooFewServers(trial.TooFewServers(run), run.Quorum()), nil
+		return whyNoGrant(run), nil
 	case run.History.Header.Unseen, l.System.Service != cluster.KindRedis, len(run.Tenures) > 0:
 		return "", nil
 	case run.ByClaims() && hasChanges(run):
@@ -104,6 +104,16 @@ func (p *Plan) findKey(ctx context.Context, batch runner.Batch, l *lock, run *fa
 	l.setKey(key)
 	l.key = key
 	return "", nil
+}
+
+// whyNoGrant says what one worker met that did not get the free lock.
+func whyNoGrant(run *facts.Run) string {
+	why := "one worker alone did not get the free lock" + tally.OnErrors(trial.CommonErrors(run, facts.Period{To: run.End().T}))
+	if n := trial.Redirections(run); n > 0 {
+		return why + fmt.Sprintf(". The servers answered MOVED %s: only one master of a Redis Cluster owns the key, so its nodes cannot form a Redlock. "+
+			"Use one cluster client, or independent servers", plural.Word(n, "once", plural.Count(n, "time")))
+	}
+	return why + tally.OnTooFewServers(trial.TooFewServers(run), run.Quorum())
 }
 
 // hasChanges reports whether the client has written any key.

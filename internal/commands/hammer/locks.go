@@ -109,6 +109,12 @@ func (p *Plan) setupOf(l *lock) tally.Setup {
 	s.HasOwnTimeouts, s.NoEviction = l.hasOwnTimeouts && !p.settings.IsShortened && !p.differsFromYear(l), l.Setup.NoEviction
 	s.OurClient = !l.External() && l.System.OneAddress
 	s.Changed, s.Key = l.changed, l.key
+	isNamesake := func(other *lock) bool {
+		return other != l && other.External() && other.Lock.Name() == l.Lock.Name() && other.Variant == l.Variant && other.Head != l.Head
+	}
+	if l.External() && slices.ContainsFunc(p.locks, isNamesake) {
+		s.Place = 1 + lists.Count(p.locks[:slices.Index(p.locks, l)], func(other *lock) bool { return !other.isBeside })
+	}
 	s.SettingValues, s.Group = l.SettingValues(), l.Group()
 	if l.unseen != "" {
 		s.Unseen = &tally.Problem{Words: l.unseen}

@@ -71,19 +71,41 @@ func (t table) whyDown(isBrief bool) (all []document.Block) {
 	for _, l := range t.locks {
 		var shown []*deployment.Advice
 		for _, c := range t.downCauses(l) {
-			words := fmt.Sprintf("%s was down after %s", l.Name, nouns(c.trials))
+			words, seen := fmt.Sprintf("%s was down after %s", l.Name, nouns(c.trials)), joined(onErrors(c.trials), onGrants(c.trials))
 			switch brief := tally.Brief(c.Diagnosis); {
 			case c.Cause == diagnosis.Unknown:
 				words += ". The cause is unknown: " + c.trials.Sum().Saw + "."
 			case isBrief && brief != "" && isBuiltIn(l):
-				words = "Outage with " + l.Name + ": " + brief
+				words, seen = "Outage with "+l.Name+": "+brief, onGrants(c.trials)
 			default:
 				words += ": " + tally.Explained(c.Diagnosis, t.manual)
 			}
-			all = slices.Concat(all, aside(words), t.setting(l, c.Diagnosis, &shown))
+			all = slices.Concat(all, aside(joined(words, seen)), t.setting(l, c.Diagnosis, &shown))
 		}
 	}
 	return all
+}
+
+// onErrors quotes the commonest error of each kind of call in some trials, or returns "".
+func onErrors(trials tally.Cell) string {
+	if words := tally.OnErrors(trials.Sum().Errors); words != "" {
+		return strings.TrimPrefix(words, ". ") + "."
+	}
+	return ""
+}
+
+// onGrants says that a lock which was down did not stop, or returns "". It takes the trial with the most grants.
+func onGrants(trials tally.Cell) string {
+	var most trial.Grants
+	for _, x := range trials {
+		if x.Meanwhile != nil && x.Meanwhile.N > most.N {
+			most = *x.Meanwhile
+		}
+	}
+	if most.N == 0 {
+		return ""
+	}
+	return fmt.Sprintf("It still gave up to %s in %.0f s.", plural.Count(most.N, "grant"), most.Length.Seconds())
 }
 
 // isBuiltIn reports whether chaos chose the client of a lock. A library has its client in its name, and an adapter has none.

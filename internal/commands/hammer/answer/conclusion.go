@@ -298,7 +298,11 @@ func (t table) untested(asAWhole bool) (all []string) {
 			if !hasUntested || l.Unseen != nil || asAWhole != (tries.Worst() == trial.Untested) {
 				continue
 			}
-			faults[tries.Explain()] = append(faults[tries.Explain()], k.Name)
+			why := tries.Explain()
+			if asAWhole {
+				why += tally.OnErrors(tries.With(trial.Untested).Sum().Errors)
+			}
+			faults[why] = append(faults[why], k.Name)
 		}
 		for why, names := range faults {
 			locks[why] = append(locks[why], l.Name+" ("+strings.Join(names, ", ")+")")

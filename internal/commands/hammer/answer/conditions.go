@@ -64,6 +64,20 @@ func (t table) clients() []string {
 	return []string{"Clients: " + strings.Join(all, "; ") + "."}
 }
 
+// namesakes tells adapters apart that differ only in their arguments. It names no argument, because one may be a secret.
+func (t table) namesakes() []string {
+	var all []string
+	for _, l := range t.locks {
+		if l.Place > 0 {
+			all = append(all, fmt.Sprintf("%s is lock %d", l.Name, l.Place))
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	return []string{"In the order of your command, " + plural.List(all, "and") + "."}
+}
+
 func downAfter(l *tally.Lock) string {
 	words := "Down-after is " + duration.Exact(l.DownAfter) + " for %s"
 	switch l.DownAfter {

@@ -166,7 +166,7 @@ func (w witness) ofTry(about string, tries tally.Trials) []document.Block {
 	if tries.Exhibit == nil {
 		outcome, run = joined(outcome, "The history of this trial was not saved, so the page has only its numbers."), ""
 	}
-	return w.told(about, *cmp.Or(tries.Exhibit, new(evidence.Exhibit)), run, outcome, w.causeSentences(tries.Causes))
+	return w.told(about, *cmp.Or(tries.Exhibit, new(evidence.Exhibit)), run, joined(outcome, onErrors(tally.Cell{tries})), w.causeSentences(tries.Causes))
 }
 
 // onOutcome says what a trial did to the work, or returns "".

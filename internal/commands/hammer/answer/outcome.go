@@ -166,7 +166,7 @@ func (t table) footnotes() (lines []string) {
 	for _, condition := range all {
 		lines = append(lines, all.marks(condition)+" "+condition)
 	}
-	return slices.Concat(lines, lists.NonZero(t.mode().remarks().footnote), onGuardsSideBySide(t.r), t.clients(), t.byValue(changedDefaults))
+	return slices.Concat(lines, lists.NonZero(t.mode().remarks().footnote), onGuardsSideBySide(t.r), t.clients(), t.namesakes(), t.byValue(changedDefaults))
 }
 
 // outageInCell has two digits, so that three locks with footnotes fit into 80 columns.

@@ -45,6 +45,9 @@ func Observed(d diagnosis.Diagnosis) string {
 		if d.Hung == "" {
 			return fmt.Sprintf("%s of %s failed, but its client kept a dead connection to %s for %s%s", plural.Count(d.Failed, "call"), worker, servers, took, lastError(d))
 		}
+		if d.OnSentinel {
+			return fmt.Sprintf("%s of %s had not returned after %s, because its client waited for the Sentinel %s, which gave no answer", oneCall(d), worker, took, servers)
+		}
 		return fmt.Sprintf("%s of %s waited %s on a dead connection to %s, and had not returned%s", oneCall(d), worker, took, servers, onLostSentinel(d))
 	case diagnosis.StaleTopology:
 		source := map[string]string{diagnosis.Sentinel: "Sentinel", diagnosis.Cluster: "cluster node"}[d.Layout]
@@ -143,6 +146,9 @@ func generalFix(d diagnosis.Diagnosis, manual string) string {
 	case diagnosis.NoServer:
 		return "No client setting helps."
 	case diagnosis.DeadConnection:
+		if d.OnSentinel {
+			return onLockClient + "set a timeout for each command to a Sentinel, such as sentinelCommandTimeout in ioredis, so that the client asks the next Sentinel." + onTimeouts(d)
+		}
 		if d.Hung == "" {
 			return onLockClient + "close the connection when a command times out." + onTimeouts(d)
 		}

@@ -29,6 +29,9 @@ type Trials struct {
 	// of the fault then, without an error.
 	Saw  string `json:"saw,omitempty"`
 	Hung bool   `json:"hung,omitempty"`
+	// Meanwhile and Errors are as in trial.Scripted, for the worst trial. Results up to 0.12.0 lack them.
+	Meanwhile *trial.Grants       `json:"meanwhile,omitempty"`
+	Errors    []trial.CommonError `json:"errors,omitempty"`
 	// Causes has each cause of an outage once.
 	Causes []diagnosis.Diagnosis `json:"causes,omitempty"`
 	// WaitedForLease is as in trial.Scripted.
@@ -59,6 +62,12 @@ func (c Cell) WorstTrials() Trials {
 }
 
 func (t *Trials) add(more Trials) {
+	if more.Meanwhile != nil && (t.Meanwhile == nil || more.Longest > t.Longest) {
+		t.Meanwhile = more.Meanwhile
+	}
+	if more.Errors != nil && (t.Errors == nil || more.Longest > t.Longest) {
+		t.Errors = more.Errors
+	}
 	if more.Outcome != trial.Broke && more.Longest > t.Longest { // an incident is the evidence of a trial that broke
 		t.Run, t.Exhibit = more.Run, more.Exhibit
 		t.Causes = withCauses(more.Causes, t.Causes) // their numbers then fit the exhibit

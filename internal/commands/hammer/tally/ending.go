@@ -9,7 +9,6 @@ import (
 
 	"lockchaos/checker/trial"
 	"lockchaos/internal/client/locks"
-	"lockchaos/internal/text/clean"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
@@ -26,7 +25,7 @@ func (c *counter) stuckWords() string {
 		return c.starvedWords(s)
 	}
 	return fmt.Sprintf("the lock stayed stuck: nobody could work%s. The last job ended at %s, and we waited %.0f s%s",
-		c.onOnset(s.Onset), duration.Seconds(s.Since), (s.Until - s.Since).Seconds(), onLastError(s.LastError))
+		c.onOnset(s.Onset), duration.Seconds(s.Since), (s.Until - s.Since).Seconds(), OnErrors(c.progress.Errors))
 }
 
 func (c *counter) starvedWords(s *trial.Standstill) string {
@@ -42,7 +41,7 @@ func (c *counter) starvedWords(s *trial.Standstill) string {
 		return plural.List(workers, "and") + " never got the lock"
 	}
 	return fmt.Sprintf("%s never got the lock again%s. The run lasted %s. Last grants: %s%s", plural.List(workers, "and"), c.onOnset(s.Onset),
-		duration.Seconds(s.Until), strings.Join(grants[:min(most, len(grants))], ", "), onLastError(s.LastError))
+		duration.Seconds(s.Until), strings.Join(grants[:min(most, len(grants))], ", "), OnErrors(c.progress.Errors))
 }
 
 func (c *counter) onOnset(o trial.Onset) string {
@@ -57,13 +56,12 @@ func (c *counter) onOnset(o trial.Onset) string {
 	return " after " + c.kindOf(o.AfterTrial).One()
 }
 
-// onLastError returns sentences that follow another one, without the last full stop. e may be nil.
-func onLastError(e *trial.ClientError) string {
-	const longest = 160
-	if e == nil {
-		return ""
+// OnErrors returns sentences that follow another one, without the last full stop. It is "" without an error.
+func OnErrors(all []trial.CommonError) (words string) {
+	for _, e := range all {
+		words += fmt.Sprintf(". %d of %s failed with %q", e.N, plural.Count(e.Of, e.Call), e.Text)
 	}
-	return fmt.Sprintf(". The last error of the client was %q", clean.Line(e.Text, longest))
+	return words
 }
 
 // OnTooFewServers explains a lock with votes that nobody got. It takes the result of trial.TooFewServers.
@@ -86,9 +84,16 @@ var plainGaps = map[trial.Why]string{
 // gapWords returns "" for a run without a gap.
 func (c *counter) gapWords() string {
 	g := c.progress.Gap
-	if g == nil {
+	switch {
+	case g == nil:
 		return ""
+	case g.Why == trial.MayBeStarved: // its words have the errors
+		return c.onGap(g)
 	}
+	return c.onGap(g) + OnErrors(c.progress.Errors)
+}
+
+func (c *counter) onGap(g *trial.Gap) string {
 	switch g.Why {
 	case trial.Shortage:
 		return g.Detail
@@ -110,7 +115,7 @@ func (c *counter) gapWords() string {
 		return c.onLongWork(g.Length)
 	case trial.NoWrite:
 		why := slices.Concat(c.Verdict.Reasons, []string{"nobody wrote"})[0]
-		return "the resource accepted no write: " + why + OnTooFewServers(g.Names, g.Quorum) + onLastError(g.LastError)
+		return "the resource accepted no write: " + why + OnTooFewServers(g.Names, g.Quorum)
 	}
 	return cmp.Or(plainGaps[g.Why], string(g.Why))
 }

@@ -177,6 +177,8 @@ type Setup struct {
 	NoEviction bool `json:"no_eviction,omitempty"`
 	// Client is the library that talks to Redis, if we know it.
 	Client string `json:"client,omitempty"`
+	// Place is the position in --locks, from 1. It is set for an adapter whose name differs from another only by a number.
+	Place int `json:"place,omitempty"`
 	// Voters is the number of servers of a lock that needs a majority of them.
 	Voters int `json:"voters,omitempty"`
 	// NotApplicable has the kinds of fault for which the lock has no part to hit.

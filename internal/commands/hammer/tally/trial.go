@@ -94,7 +94,8 @@ func (c *counter) countTrial(k *catalogue.Fault, x trial.Trial) {
 	n := c.counts
 	t := Trials{
 		Trial: trialOf(k, x.Scripted), N: 1, Longest: x.Counted, Outages: []time.Duration{}, Unanswered: x.Unanswered,
-		WaitedForLease: x.WaitedForLease, ShutOut: x.ShutOut, Saw: x.Saw, Hung: x.Hung, Causes: x.Causes, Run: c.Dir, Exhibit: c.Evidence.OfTrial(x),
+		WaitedForLease: x.WaitedForLease, ShutOut: x.ShutOut, Saw: x.Saw, Hung: x.Hung, Causes: x.Causes,
+		Meanwhile: x.Meanwhile, Errors: x.Errors, Run: c.Dir, Exhibit: c.Evidence.OfTrial(x),
 	}
 	switch {
 	case t.Work != trial.Untested:
