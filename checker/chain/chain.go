@@ -38,7 +38,7 @@ type Step struct {
 	Shut   int           `json:"shut_out,omitempty"`
 	Length time.Duration `json:"length,omitempty"`
 	Span   time.Duration `json:"span,omitempty"`
-	// Text has the words of somebody else: the error of a client, a rule of the workload, or the check of a guard.
+	// Text has the words of somebody else: the error of a client, or a rule of the workload.
 	Text string `json:"text,omitempty"`
 
 	// Position orders the steps of one instant, as the history does.
@@ -74,7 +74,7 @@ const (
 	Exits      What = "exits"       // Actor
 	Reads      What = "reads"       // Actor reads Value
 	Writes     What = "writes"      // Actor writes Value over Before. That undoes N updates, or breaks the rule Text.
-	Refused    What = "refused"     // the guard Text refuses a Call of Actor with Token, as Other has used Highest
+	Refused    What = "refused"     // the guard refuses a Call of Actor with Token, as Other has used Highest
 	Repeats    What = "repeats"     // Actor writes Value for a job that the database has stored already
 	JobLost    What = "job-lost"    // the database no longer has a job of Actor
 	Harmless   What = "harmless"    // the last of two holders is done, and the data is right

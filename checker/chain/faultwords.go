@@ -100,7 +100,7 @@ func (f *Fault) ofLinks(who string) faultWords {
 	case f.Does(history.AddsLatency):
 		return faultWords{"the network " + between + " becomes slow", "the network " + between + " is fast again", "slow network to " + hit}
 	case f.Does(history.DelaysMessages):
-		return faultWords{"the network begins to delay messages " + between, "the delayed messages " + between + " arrive", "messages of " + hit + " delayed"}
+		return faultWords{"the network begins to delay messages " + between, "the delay of messages " + between + " ends", "messages of " + hit + " delayed"}
 	}
 	return faultWords{"the fault " + f.Name + " hits the links " + between, "the fault " + f.Name + " ends", f.Name + " on " + brief(f.Hit)}
 }

@@ -136,7 +136,10 @@ func (s Step) ofCall() string {
 		if s.Highest > s.Token {
 			return fmt.Sprintf("%s, because its token %d is too low: %s has already used token %d", refusal, s.Token, s.Other, s.Highest)
 		}
-		return refusal + inBrackets(s.Text)
+		if s.Result == history.CodeDuplicate {
+			return refusal + ", because it has stored that job already"
+		}
+		return refusal
 	case Repeats:
 		return s.write() + ", so the same job takes effect twice"
 	case JobLost:
@@ -190,13 +193,6 @@ func (s Step) write() string {
 		return words + ", which undoes " + plural.Count(s.N, "update")
 	}
 	return words
-}
-
-func inBrackets(text string) string {
-	if text == "" {
-		return ""
-	}
-	return " (" + text + ")"
 }
 
 func (s Step) ofWork() string {

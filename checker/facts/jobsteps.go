@@ -27,6 +27,9 @@ func (r *Run) JobSteps(job *Job) chain.Chain {
 		if job.IsRepeated() {
 			again = job.Stored[1]
 		}
+		if last := len(all) - 1; last >= 0 && all[last].What == chain.Writes { // the ledger may record it after its reply
+			all[last].At, all[last].Position = min(all[last].At, first.Ret.T), Pos(first.Call)
+		}
 		all = append(all, r.CallStep(first.Ret))
 		if again != nil {
 			retry := r.attemptSteps(again)
@@ -37,7 +40,11 @@ func (r *Run) JobSteps(job *Job) chain.Chain {
 		}
 	}
 	if f != nil && len(all) > 0 {
-		all = append(all, r.FaultSteps(f, all[len(all)-1].At)...)
+		steps := r.FaultSteps(f, all[len(all)-1].At)
+		if effect == history.LosesReply { // it ends with that reply
+			steps = steps.Only(chain.FaultBegins)
+		}
+		all = append(all, steps...)
 	}
 	return all.Sorted()
 }

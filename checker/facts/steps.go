@@ -200,9 +200,11 @@ func (r *Run) EffectSteps(o *Op) chain.Chain {
 	}
 	switch {
 	case result != history.OK:
-		s.What, s.Call, s.Token, s.Text = chain.Refused, string(o.Call.Do), o.Call.Token, r.Form.About
-		if highest := r.highestToken(l, e); highest != nil && highest.Token > s.Token {
-			s.Other, s.Highest, s.Text = highest.Host, highest.Token, ""
+		s.What, s.Call, s.Token = chain.Refused, string(o.Call.Do), o.Call.Token
+		if o.Ret != nil && o.Ret.Code == history.CodeDuplicate {
+			s.Result = history.CodeDuplicate
+		} else if highest := r.highestToken(l, e); highest != nil && highest.Token > s.Token {
+			s.Other, s.Highest = highest.Host, highest.Token
 		}
 	case o.Call.Do == history.Read:
 		if s.What = chain.Reads; r.isCounter() && o.Result() == history.OK {

@@ -122,7 +122,14 @@ func (j *Judge) isDown(f *fault, o outage.Outage) bool {
 	if f.hitsHolder() && f.broke() { // a rival had the lock before the repair
 		return false
 	}
-	return j.repairedWhileLate(f, o) != nil
+	return j.repairedWhileLate(f, o) != nil && !j.wentOnWithoutHolder(f)
+}
+
+// wentOnWithoutHolder reports whether a fault only paused a holder, and a rival did a job before it resumed. A job that
+// is still late then only queues.
+func (j *Judge) wentOnWithoutHolder(f *fault) bool {
+	p := f.strike()
+	return len(f.parts) == 1 && f.hitsHolder() && p.Does(history.StopsHost) && j.hasWorked(p.Start.T, j.repairOf(p))
 }
 
 // repairedWhileLate returns the part of a fault at whose repair a job was still late, or nil. The fault must have taken effect.

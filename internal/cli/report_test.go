@@ -45,7 +45,7 @@ func TestRunWritesReports(t *testing.T) {
 	}
 	for _, run := range runs {
 		b, err := os.ReadFile(filepath.Join(run, "report.html"))
-		if err != nil || strings.Count(string(b), "<svg") != 2 {
+		if err != nil || strings.Count(string(b), "<svg") != 3 { // the timeline for a screen and for a phone, and the latency
 			t.Errorf("%s: %v, %d pictures", run, err, strings.Count(string(b), "<svg"))
 		}
 	}

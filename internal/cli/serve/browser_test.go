@@ -188,8 +188,8 @@ func TestReportInBrowser(t *testing.T) {
 		if story != "" && !strings.Contains(text, story[:30]) {
 			t.Errorf("guard %s: the page does not tell %q", guard, story)
 		}
-		if n := x.eval(t, `document.querySelectorAll(".for-screen .lane").length`); n != "4" {
-			t.Errorf("guard %s: %s lanes, expected those of 2 workers, a node and the resource", guard, n)
+		if n := x.eval(t, `document.querySelectorAll(".for-screen .lane").length`); n != "5" {
+			t.Errorf("guard %s: %s lanes, expected those of 3 hosts, a node and the resource", guard, n)
 		}
 		if tall := x.eval(t, `document.querySelector("svg.pic").getBoundingClientRect().height > 120`); tall != "true" {
 			t.Errorf("guard %s: the timeline is not drawn", guard)

@@ -31,7 +31,7 @@ func TestTheExamplesSayWhatBecameOfTheData(t *testing.T) {
 			[]string{"made harmless", "No data was lost"},
 		},
 		"A failover that forgets the lock": {
-			[]string{"which did not have the lock of w1", "No data was lost", "Use the guard version.", "(failover of n1)", "its key never reached this server"},
+			[]string{"which did not have the lock of w1", "No data was lost", "Use the guard version.", "(failover of n1)", "The replication to n2 and n3 stops"},
 			[]string{"the lock of w2", "No other worker got the lock"},
 		},
 	} {
@@ -57,7 +57,7 @@ func TestThePlaygroundBlamesTheFaultThatActed(t *testing.T) {
 	}{
 		"a failover after a pause": {
 			func(c *play.Choice) { c.Lock, c.TTL, c.Fail.On = "sentinel", 500, true },
-			`with the fault f2 \(failover of n1\).*>failover from n1<`, "(pause-host of w1)",
+			`>failover from n1<.*with the fault f2 \(failover of n1\)`, "(pause-host of w1)",
 		},
 		"two masters and a guard": {
 			func(c *play.Choice) {

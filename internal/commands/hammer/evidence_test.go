@@ -114,7 +114,8 @@ func TestTheEvidenceSaysWhatItsPictureShows(t *testing.T) {
 		if !regexp.MustCompile("(?s)" + want).MatchString(section) {
 			t.Errorf("%s lacks %q: %s", id, want, markup["html"].ReplaceAllString(section, " "))
 		}
-		for _, name := range worker.FindAllString(markup["html"].ReplaceAllString(section, " "), -1) {
+		words := regexp.MustCompile(`(?s)<svg.*?</svg>`).ReplaceAllString(section, "") // a key may belong to one of the others
+		for _, name := range worker.FindAllString(markup["html"].ReplaceAllString(words, " "), -1) {
 			if !regexp.MustCompile(`class="lane-name[^"]*">` + name + "<").MatchString(section) {
 				t.Errorf("%s names %s, which has no lane", id, name)
 			}
@@ -129,7 +130,7 @@ func TestADownCellOfRedlockHasItsCause(t *testing.T) {
 	o.Guards.Value = []string{"none"}
 	c, dir := simulated(t, o, nil)
 	_, section, _ := strings.Cut(written(t, c, "html", dir), `<section id="crash-1"`)
-	section, _, _ = strings.Cut(section, "</section>")
+	section, _, _ = strings.Cut(section, "How chaos injected the fault")
 	if !regexp.MustCompile(`The cause: a majority had answered \(4 servers\).*waited for n1`).MatchString(section) {
 		t.Errorf("the evidence lacks the cause: %s", markup["html"].ReplaceAllString(section, " "))
 	}

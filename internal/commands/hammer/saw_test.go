@@ -21,11 +21,23 @@ func TestADownCellSaysWhatTheWorkersSaw(t *testing.T) {
 			c.result.Rows[0].Trials[i].Errors = []trial.CommonError{{Call: "release", Text: "TypeError", N: 21, Of: 21}}
 		}
 	}
-	want := regexp.MustCompile(`21 of 21 releases failed with .{1,6}TypeError.* It still gave up to \d+ grants in \d+ s`)
+	want := regexp.MustCompile(`21 of 21 releases failed with .{1,6}TypeError.* it still gave \d+ grants in \d+ s`)
 	for _, format := range []string{"terminal", "markdown", "html"} {
 		if text := strings.Join(strings.Fields(plainWords(t, c, format)), " "); !want.MatchString(text) {
 			t.Errorf("the %s lacks the error or the grants:\n%s", format, text)
 		}
+	}
+}
+
+// At the end of these pauses, a rival has the lock, and another worker has waited for its turn since the pause began.
+func TestAQueueBehindAPausedHolderIsNotDown(t *testing.T) {
+	testtier.In(t, testtier.Main)
+	t.Parallel()
+	o := options(0, "early-pause", "redsync-single")
+	o.Guards.Value, o.Work.Value, o.Seed.Value = []string{"version"}, "200ms", 105
+	c, _ := simulated(t, o, nil)
+	if worst := c.result.Locks()[0].Trials().Worst(); worst != trial.Held {
+		t.Errorf("the cell is %s:\n%s", worst, said(t, c))
 	}
 }
 

@@ -125,7 +125,7 @@ func TestAMailedPageHasTheSnippetsThatItRecommends(t *testing.T) {
 	t.Parallel()
 	c, _ := simulated(t, unguarded("crash", "redlock"), nil)
 	page := plainWords(t, c, "html")
-	if strings.Contains(page, "docs/clients.md") || !strings.Contains(page, "the client settings below") || !strings.Contains(page, "func Connect(") {
+	if strings.Contains(page, "docs/clients.md") || !strings.Contains(page, "the snippets on this page") || !strings.Contains(page, "func Connect(") {
 		t.Errorf("the page has a path instead of our wrapper:\n%s", page)
 	}
 	if text := said(t, c); !strings.Contains(text, "docs/clients.md") || strings.Contains(text, "func Connect(") {

@@ -107,6 +107,7 @@ func (p *picture) data(l *lane) {
 		return slices.ContainsFunc(p.t.Steps, func(s chain.Step) bool { return s.Op == e.Op && s.Op != 0 })
 	}
 	y := l.y + 8
+	l.written = append(l.written, [2]float64{0, gutter - 6}) // the name of the lane
 	for _, told := range []bool{true, false} {
 		for _, e := range p.t.Effects {
 			if isTold(e) != told || !p.t.Shows(timeline.Interval{From: e.To, To: e.To}) {

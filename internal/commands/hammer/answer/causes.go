@@ -97,15 +97,16 @@ func onErrors(trials tally.Cell) string {
 // onGrants says that a lock which was down did not stop, or returns "". It takes the trial with the most grants.
 func onGrants(trials tally.Cell) string {
 	var most trial.Grants
-	for _, x := range trials {
+	during := ""
+	for i, x := range trials {
 		if x.Meanwhile != nil && x.Meanwhile.N > most.N {
-			most = *x.Meanwhile
+			most, during = *x.Meanwhile, nouns(trials[i:i+1])
 		}
 	}
 	if most.N == 0 {
 		return ""
 	}
-	return fmt.Sprintf("It still gave up to %s in %.0f s.", plural.Count(most.N, "grant"), most.Length.Seconds())
+	return fmt.Sprintf("With %s, it still gave %s in %.0f s.", during, plural.Count(most.N, "grant"), most.Length.Seconds())
 }
 
 // isBuiltIn reports whether chaos chose the client of a lock. A library has its client in its name, and an adapter has none.

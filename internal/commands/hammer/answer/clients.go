@@ -67,12 +67,17 @@ func (t table) onWrapper(a *deployment.Advice) []document.Block {
 }
 
 // onThisPage is the manual of a page, which may be mailed to a reader who lacks our repository.
-const onThisPage = "the client settings below"
+const onThisPage = "the snippets on this page"
 
-// allSettings has each snippet to which a page refers.
-func (t table) allSettings() []document.Block {
+// otherSettings has each snippet to which a page refers, and that is not among the blocks above.
+func (t table) otherSettings(above []document.Block) []document.Block {
 	var all []document.Block
 	var shown []string
+	for _, b := range above {
+		if listing, ok := b.(document.Listing); ok {
+			shown = append(shown, listing.Text)
+		}
+	}
 	needsWrapper := false
 	for _, l := range t.locks {
 		y := cmp.Or(t.r.Year, &annual.Year{})
@@ -89,7 +94,7 @@ func (t table) allSettings() []document.Block {
 	if needsWrapper {
 		all = append(all, folded(document.Page, "Our redsync wrapper, redlock.go", one(document.Listing{Text: redlock.Source}))...)
 	}
-	return folded(document.Page, "The client settings", all)
+	return folded(document.Page, "More snippets", all)
 }
 
 // clientSettings has a snippet for each lock that needs one.

@@ -33,7 +33,7 @@ func Page(r *tally.Result, dir string) document.Document {
 	if !slices.ContainsFunc(t.locks, t.needsOnlySettings) { // otherwise the snippets would push the estimate off the first screen
 		d.failures, d.comebacks = slices.Concat(d.failures, d.comebacks), nil
 	}
-	return document.Document{Title: t.title(), CSS: CSS, Blocks: slices.Concat(
+	above := slices.Concat(
 		aside(heading(r)),
 		d.failures,
 		d.warnings,
@@ -45,7 +45,10 @@ func Page(r *tally.Result, dir string) document.Document {
 		t.whyDown(false),
 		t.remarks(filepath.Join(dir, tally.Page), t.links()),
 		t.clientSettings(),
-		t.allSettings(),
+	)
+	return document.Document{Title: t.title(), CSS: CSS, Blocks: slices.Concat(
+		above,
+		t.otherSettings(above),
 		folded(document.Comment, "The trials behind the table", t.tries()),
 		folded(document.Page, "The whole test", t.plots()),
 		folded(document.Page, "The evidence for each cell", t.evidence(dir)),

@@ -59,6 +59,9 @@ func (s *Source) OfTrial(t trial.Trial) *Exhibit {
 		return nil
 	}
 	e := s.of(t.Steps)
+	if t.Steps != nil && t.Outcome != trial.Broke { // its outage may last into the next trial, whose overlaps those are
+		e.Timeline.Overlaps = nil
+	}
 	e.Proofs = s.proofs(slices.DeleteFunc(slices.Clone(s.r.Faults), func(f *facts.Fault) bool { return !slices.Contains(t.Faults, f.ID) }))
 	return e
 }
