@@ -210,8 +210,8 @@ func TestReleasedRunsOpen(t *testing.T) {
 			if tl == nil {
 				r.Fatalf("%s: no timeline", dir)
 			}
-			lacksGrants := len(tl.Grants) == 0 && run.Verdict.Counts.Grants > 0
-			lacksKeys := len(tl.Keys) == 0 && run.Verdict.Basis == "" // a shared lock is judged without its keys
+			lacksGrants := len(tl.Grants)+len(tl.LockOps) == 0 && run.Verdict.Counts.Grants > 0 // an orphan has only refusals
+			lacksKeys := len(tl.Keys) == 0 && run.Verdict.Basis == ""                           // a shared lock is judged without its keys
 			if lacksGrants || lacksKeys {
 				r.Errorf("%s: incomplete timeline %+v", dir, tl)
 			}

@@ -162,10 +162,10 @@ func (x *tab) checkLayout(t *testing.T, page string) {
 		x.expect(t, where, map[string]string{
 			collisions: "",
 			scrolling:  "0",
-			`Array.from(document.querySelectorAll(".band-name"), (e) => e.textContent).filter((name) => /…/.test(name))`:                    "",
-			`Array.from(document.querySelectorAll("svg")).filter((e) => e.checkVisibility()).length > 5`:                                    "true",
-			`Array.from(document.querySelectorAll("td, svg")).some((e) => e.getBoundingClientRect().right > innerWidth)`:                    "false",
-			`Array.from(document.querySelectorAll(".breaks td")).some((c) => !c.querySelector("a") && !/^(n.a|\d{2,})$/.test(c.innerText))`: "false",
+			`Array.from(document.querySelectorAll(".band-name"), (e) => e.textContent).filter((name) => /…/.test(name))`:                      "",
+			`Array.from(document.querySelectorAll("svg")).filter((e) => e.checkVisibility()).length > 5`:                                      "true",
+			`Array.from(document.querySelectorAll("td, svg")).some((e) => e.getBoundingClientRect().right > innerWidth)`:                      "false",
+			`Array.from(document.querySelectorAll(".breaks td")).some((c) => !c.querySelector("a") && !/^(n.a|-|\d{2,})$/.test(c.innerText))`: "false",
 		})
 	}
 }
