@@ -161,10 +161,11 @@ func incidentsOf(counts *tally.Counts) (all []results.Incident) {
 			if x.Cause != k.Name { // a staged incident is named after its fault
 				story += " Cause: " + x.Cause + "."
 			}
-			if jobs := counts.Jobs[k.Name]; jobs.AreDamaged() {
-				story = jobs.Story + " " + story
+			steps := x.Steps()
+			if jobs := counts.Jobs[k.Name]; jobs.AreDamaged() { // the steps alone would hide these jobs
+				story, steps = jobs.Story+" "+story, nil
 			}
-			all = append(all, results.Incident{Kind: k.Name, Story: story, Steps: x.Steps(), From: x.At, To: x.Until})
+			all = append(all, results.Incident{Kind: k.Name, Story: story, Steps: steps, From: x.At, To: x.Until})
 		}
 	}
 	return all
