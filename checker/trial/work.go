@@ -36,6 +36,7 @@ func (j *Judge) workIn(f *fault, o outage.Outage, end time.Duration) Scripted {
 		s.Work, s.WaitedForLease = Held, isOutage
 	case j.isDown(f, o):
 		s.Work, s.ShutOut = Down, j.hasShutOut(f)
+		s.Meanwhile = &Grants{len(j.grantsDuring(f)), j.repairOf(f.strike()) - struck}
 		s.Saw, s.Hung = j.meter.Saw(j.repairOf(f.strike())), j.hasHungCall(f)
 	case !j.hasWorked(struck, end):
 		return untested(NoRival)
@@ -121,7 +122,14 @@ func (j *Judge) isDown(f *fault, o outage.Outage) bool {
 	if f.hitsHolder() && f.broke() { // a rival had the lock before the repair
 		return false
 	}
-	return j.repairedWhileLate(f, o) != nil
+	return j.repairedWhileLate(f, o) != nil && !j.wentOnWithoutHolder(f)
+}
+
+// wentOnWithoutHolder reports whether a fault only paused a holder, and a rival did a job before it resumed. A job that
+// is still late then only queues.
+func (j *Judge) wentOnWithoutHolder(f *fault) bool {
+	p := f.strike()
+	return len(f.parts) == 1 && f.hitsHolder() && p.Does(history.StopsHost) && j.hasWorked(p.Start.T, j.repairOf(p))
 }
 
 // repairedWhileLate returns the part of a fault at whose repair a job was still late, or nil. The fault must have taken effect.

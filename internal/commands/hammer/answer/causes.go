@@ -71,19 +71,42 @@ func (t table) whyDown(isBrief bool) (all []document.Block) {
 	for _, l := range t.locks {
 		var shown []*deployment.Advice
 		for _, c := range t.downCauses(l) {
-			words := fmt.Sprintf("%s was down after %s", l.Name, nouns(c.trials))
+			words, seen := fmt.Sprintf("%s was down after %s", l.Name, nouns(c.trials)), joined(onErrors(c.trials), onGrants(c.trials))
 			switch brief := tally.Brief(c.Diagnosis); {
 			case c.Cause == diagnosis.Unknown:
 				words += ". The cause is unknown: " + c.trials.Sum().Saw + "."
 			case isBrief && brief != "" && isBuiltIn(l):
-				words = "Outage with " + l.Name + ": " + brief
+				words, seen = "Outage with "+l.Name+": "+brief, onGrants(c.trials)
 			default:
-				words += ": " + tally.Explained(c.Diagnosis)
+				words += ": " + tally.Explained(c.Diagnosis, t.manual)
 			}
-			all = slices.Concat(all, aside(words), t.setting(l, c.Diagnosis, &shown))
+			all = slices.Concat(all, aside(joined(words, seen)), t.setting(l, c.Diagnosis, &shown))
 		}
 	}
 	return all
+}
+
+// onErrors quotes the commonest error of each kind of call in some trials, or returns "".
+func onErrors(trials tally.Cell) string {
+	if words := tally.OnErrors(trials.Sum().Errors); words != "" {
+		return strings.TrimPrefix(words, ". ") + "."
+	}
+	return ""
+}
+
+// onGrants says that a lock which was down did not stop, or returns "". It takes the trial with the most grants.
+func onGrants(trials tally.Cell) string {
+	var most trial.Grants
+	during := ""
+	for i, x := range trials {
+		if x.Meanwhile != nil && x.Meanwhile.N > most.N {
+			most, during = *x.Meanwhile, nouns(trials[i:i+1])
+		}
+	}
+	if most.N == 0 {
+		return ""
+	}
+	return fmt.Sprintf("With %s, it still gave %s in %.0f s.", during, plural.Count(most.N, "grant"), most.Length.Seconds())
 }
 
 // isBuiltIn reports whether chaos chose the client of a lock. A library has its client in its name, and an adapter has none.
@@ -94,7 +117,7 @@ func (t table) whyStuck() (all []document.Block) {
 	for _, l := range t.locks {
 		var shown []*deployment.Advice
 		for _, d := range l.StuckCauses() {
-			words := "Why " + l.Name + " is stuck: " + tally.Explained(d)
+			words := "Why " + l.Name + " is stuck: " + tally.Explained(d, t.manual)
 			if d.Cause == diagnosis.Unknown {
 				words = "We do not know why " + l.Name + " is stuck."
 			}
@@ -105,10 +128,10 @@ func (t table) whyStuck() (all []document.Block) {
 }
 
 // causeSentences explains the main causes of one outage, or returns "" if they are unknown.
-func causeSentences(causes []diagnosis.Diagnosis) (words string) {
+func (t table) causeSentences(causes []diagnosis.Diagnosis) (words string) {
 	for _, d := range mainCauses(causes) {
 		if d.Cause != diagnosis.Unknown {
-			words = joined(words, "The cause: "+tally.Explained(d))
+			words = joined(words, "The cause: "+tally.Explained(d, t.manual))
 		}
 	}
 	return words
@@ -131,7 +154,7 @@ func (t table) setting(l *tally.Lock, d diagnosis.Diagnosis, shown *[]*deploymen
 	if a.Code == "" {
 		return decided(withoutSetting(*a))
 	}
-	return slices.Concat(snippet(*a, "To shorten the outages of "+l.Name), onUntried(l, a))
+	return slices.Concat(snippet(*a, "To shorten the outages of "+l.Name), t.onWrapper(a), onUntried(l, a))
 }
 
 // causeEvidence has each cause of each cell, with the traffic of one of its workers.

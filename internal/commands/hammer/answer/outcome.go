@@ -112,7 +112,7 @@ func (t table) conditionsOf(l *tally.Lock, k *catalogue.Fault, tries tally.Cell)
 	case k == catalogue.LateCommand && slices.ContainsFunc(l.Bugs(), func(m tally.Bug) bool { return isInFootnote(l, m) }):
 		all = append(all, "Known bug "+knownbug.LateRelease+". WithTries(1) fixes it: see docs/bugs.md.")
 	case l.Wait == tally.ForEachServer && k.Silences && tries[0].Outcome == trial.Down:
-		all = append(all, "With stock redsync. Our redsync wrapper fixes it: see docs/clients.md.")
+		all = append(all, "With stock redsync. Our redsync wrapper fixes it: see "+t.manual+".")
 	}
 	return all
 }
@@ -166,7 +166,7 @@ func (t table) footnotes() (lines []string) {
 	for _, condition := range all {
 		lines = append(lines, all.marks(condition)+" "+condition)
 	}
-	return slices.Concat(lines, lists.NonZero(t.mode().remarks().footnote), onGuardsSideBySide(t.r), t.clients(), t.byValue(changedDefaults))
+	return slices.Concat(lines, lists.NonZero(t.mode().remarks().footnote), onGuardsSideBySide(t.r), t.clients(), t.namesakes(), t.byValue(changedDefaults))
 }
 
 // outageInCell has two digits, so that three locks with footnotes fit into 80 columns.
