@@ -98,7 +98,7 @@ func TestSpellingsOfALock(t *testing.T) {
 			if err := results.Load(ran[0], results.VerdictFile, &judged); err != nil {
 				t.Fatal(err)
 			}
-			command(t, append([]string{"replay", saved[0]}, s.flags("--lock")...)...).expect(t, results.ExitUnexpected, judged.Verdict.Findings[0].Words)
+			command(t, append([]string{"replay", saved[0]}, s.flags("--lock")...)...).expect(t, results.ExitUnexpected, judged.Verdict.Findings[0].Headline())
 
 			// Only a search has a key for its nodes.
 			text, nodes := s.lock, ""

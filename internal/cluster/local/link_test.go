@@ -53,7 +53,7 @@ func TestHold(t *testing.T) {
 	sent := int64(3*len(request("SET", "a", "1")) + len(request("PING")) + 2*len(request("AUTH", c.Password())))
 	want := cluster.Counts{
 		RequestBytes: sent, ReplyBytes: 3*5 + 7 + 2*5, Connections: 2, HeldCommands: 3,
-		HeldBytes: sent - int64(len(request("SET", "a", "3"))) + 5,
+		HeldBytes: sent - int64(len(request("SET", "a", "3"))) + 5, HeldReplyBytes: 5,
 	}
 	if got := l.Counts(); got != want {
 		t.Errorf("counts are %+v, want %+v", got, want)
