@@ -169,11 +169,18 @@ func (l *Lock) Trials() Cell {
 // Cell returns the trials of a kind that describe the lock. A stuck fence hides what the lock did to the work, and has
 // its own place in the answer. So its trials count only if they broke, or if the lock has no other.
 func (l *Lock) Cell(k *catalogue.Fault) Cell {
-	all := l.Trials().Where(func(t Trial) bool { return t.Kind == k.Name })
-	if len(all.Where(func(t Trial) bool { return !t.StuckFence })) == 0 {
+	var all Cell
+	for _, row := range l.Rows {
+		for i := range row.Trials { // An answer asks for thousands of cells, so this copies no other trial.
+			if row.Trials[i].Kind == k.Name {
+				all = append(all, row.Trials[i])
+			}
+		}
+	}
+	if !slices.ContainsFunc(all, func(t Trials) bool { return !t.StuckFence }) {
 		return all
 	}
-	all = all.Where(func(t Trial) bool { return !t.StuckFence || t.Outcome == trial.Broke })
+	all = slices.DeleteFunc(all, func(t Trials) bool { return t.StuckFence && t.Outcome != trial.Broke })
 	for i, t := range all {
 		if t.StuckFence {
 			all[i].Work = trial.Untested
