@@ -89,11 +89,11 @@ func TestAllFormatsGiveTheSameDecisionAndConditions(t *testing.T) {
 
 func TestAReviewOpensWithTheAnswer(t *testing.T) {
 	for title, change := range map[string]func(*tally.Result){
-		"A lock alone is not enough: protect the data with compare-and-set": func(r *tally.Result) { r.Year = nil },
-		"FAILED: one Redis has the bug x":                                   func(r *tally.Result) { r.Rows[0].Bugs = []tally.Bug{{Name: "x"}} },
-		"FAILED: the data was corrupted despite a guard, with one Redis":    func(r *tally.Result) { r.Rows[1].Wrong = new(tally.Problem) },
-		"Inconclusive: the test did not finish":                             func(r *tally.Result) { r.Unfinished = "interrupted" },
-		"Inconclusive: this test lacks evidence":                            func(r *tally.Result) { r.Rows[0].Runs = 0 },
+		"A lock alone is not enough: protect the data with compare-and-set and an idempotency key": func(r *tally.Result) { r.Year = nil },
+		"FAILED: one Redis has the bug x":                                func(r *tally.Result) { r.Rows[0].Bugs = []tally.Bug{{Name: "x"}} },
+		"FAILED: the data was corrupted despite a guard, with one Redis": func(r *tally.Result) { r.Rows[1].Wrong = new(tally.Problem) },
+		"Inconclusive: the test did not finish":                          func(r *tally.Result) { r.Unfinished = "interrupted" },
+		"Inconclusive: this test lacks evidence":                         func(r *tally.Result) { r.Rows[0].Runs = 0 },
 	} {
 		c := saved(t)
 		change(c.result)
