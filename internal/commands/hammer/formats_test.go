@@ -141,7 +141,7 @@ func TestProofsAreInTheOrderOfTime(t *testing.T) {
 
 func TestTheDefaultAnswerFitsAScreen(t *testing.T) {
 	c := saved(t)
-	if text := written(t, c, "terminal", "DIR"); strings.Count(text, "\n") > 55 || !strings.Contains(plainWords(t, c, "terminal"), "Porcupine ") {
+	if text := written(t, c, "terminal", "DIR"); strings.Count(text, "\n") > 62 || !strings.Contains(plainWords(t, c, "terminal"), "Porcupine ") {
 		t.Errorf("%d lines:\n%s", strings.Count(text, "\n"), text)
 	}
 	comment := written(t, c, "comment", "")

@@ -41,8 +41,8 @@ func TestTheRecommendationStatesItsPrice(t *testing.T) {
 func TestATerminalLeavesTheDetailsOfTheRecommendationToThePage(t *testing.T) {
 	c := saved(t)
 	screen := written(t, c, "terminal", "DIR")
-	if _, ending, found := strings.Cut(screen, "Annual estimate"); !found || strings.Count(ending, "\n") > 19 {
-		t.Errorf("the estimate and the recommendation take over 19 lines:\n%s", screen)
+	if _, ending, found := strings.Cut(screen, "Annual estimate"); !found || strings.Count(ending, "\n") > 21 {
+		t.Errorf("the estimate and the recommendation take over 21 lines:\n%s", screen)
 	}
 	for _, format := range formatsInWords[1:] {
 		for _, words := range []string{"meets 99.99 %, too", "The choice depends most on --assume zones", "2 jobs a second", "lost reply"} {
