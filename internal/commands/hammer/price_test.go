@@ -45,7 +45,7 @@ func TestATerminalLeavesTheDetailsOfTheRecommendationToThePage(t *testing.T) {
 		t.Errorf("the estimate and the recommendation take over 21 lines:\n%s", screen)
 	}
 	for _, format := range formatsInWords[1:] {
-		for _, words := range []string{"meets 99.99 %, too", "The choice depends most on --assume zones", "2 jobs a second", "lost reply"} {
+		for _, words := range []string{"meets 99.99 %, too", "The choice depends most on --assume zones", "2 jobs a second", "loses a reply"} {
 			if !strings.Contains(plainWords(t, c, format), words) {
 				t.Errorf("the %s lacks %q", format, words)
 			}
