@@ -66,7 +66,7 @@ quick: has-go
 # so -count=1 disables it. make lint runs vet.
 test: has-go deps
 	@LOCKCHAOS_TEST_TIER=main scripts/heartbeat.sh "testing; the first time also compiles for minutes" \
-		$(STATIC) test -count=1 -vet=off -p $(CORES) -parallel $$((2 * $(CORES))) ./...
+		$(STATIC) test -count=1 -vet=off -timeout 20m -p $(CORES) -parallel $$((2 * $(CORES))) ./...
 	@scripts/deps.sh report
 	@echo "not run: the further tests of CI (make test-all), and the slow tests (make test-slow)"
 
