@@ -302,7 +302,7 @@ func TestAFaultEndsWhenOneMasterIsLeft(t *testing.T) {
 			masters = append(masters, strings.Count(roles, "role:master"))
 		}}
 	})
-	expect(t, c, results.ExitExpected, "a network partition two holders", "Two masters granted the lock at once")
+	expect(t, c, results.ExitExpected, "a network partition two holders", "replaces n1 as the master", "w1 gets the lock on n1. The lease of w2 is still valid, but its key never reached this server")
 	if !slices.Equal(slices.Compact(masters), []int{1}) {
 		t.Errorf("the runs ended with %v masters", masters)
 	}
