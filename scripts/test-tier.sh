@@ -101,7 +101,7 @@ run() {
 	alone) tests alone -p 1 -parallel 1 ;;
 	race) CGO_ENABLED=1 together race -race ;;
 	ci)
-		together ci -timeout 20m # cmd/chaos shares the processors with all other packages, and then takes 7 minutes
+		together ci -timeout 40m # internal/cli shares the processors with all other packages, and then takes up to 19 minutes
 		"$go" test -C examples/kubernetes -count=1 -vet=off ./...
 		;;
 	long | languages) together "$tier" -timeout 45m ;;
