@@ -94,7 +94,7 @@ func TestEachKindOfIncidentHasItsFile(t *testing.T) {
 	}
 	contains(t, "report", reads(t, 0, reportCommand(), run, "-o", split), "s.zip shows partition", "s-pause.zip shows pause")
 	told := reads(t, 0, reportCommand(), split, "--format", "markdown")
-	if !strings.Contains(told, "Two masters granted the lock at once") || !strings.Contains(told, "While a lease lasts, no other client") {
+	if !strings.Contains(told, "there were two masters") || !strings.Contains(told, "While a lease lasts, no other client") {
 		t.Errorf("the file does not tell of the two masters:\n%s", told)
 	}
 	command(t, "replay", split).expect(t, 0, "the saved failure (partition) happened again", "the history is identical")
