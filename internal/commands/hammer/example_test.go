@@ -97,7 +97,7 @@ func TestTheAnswerFollowsFromItsTable(t *testing.T) {
 	long := &tally.Problem{Words: strings.Repeat("many words ", 40)}
 	for says, change := range map[string]func(*tally.Row){
 		"Protect the data with compare-and-set":      func(*tally.Row) {},
-		"This machine was busy in 10 of":              func(row *tally.Row) { row.Disturbed = 1 },
+		"This machine was busy in 10 of":             func(row *tally.Row) { row.Disturbed = 1 },
 		"Do not rely on compare-and-set":             func(row *tally.Row) { row.Wrong = long },
 		"gives no reason to trust one Redis":         func(row *tally.Row) { row.Gap = long },
 		"compare-and-set untested untested untested": func(row *tally.Row) { row.Wrong, row.Data = nil, checker.Undecided },
