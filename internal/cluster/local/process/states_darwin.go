@@ -26,18 +26,12 @@ func StatOf(pid int) (ProcStat, error) {
 	return statOf(k), nil
 }
 
-func processes(want func(ProcStat) bool) ([]int, error) {
+func processes() (pids []int, err error) {
 	list, err := unix.SysctlKinfoProcSlice("kern.proc.all")
-	if err != nil {
-		return nil, err
-	}
-	var pids []int
 	for i := range list {
-		if st := statOf(&list[i]); want(st) && st.State != "Z" {
-			pids = append(pids, int(list[i].Proc.P_pid))
-		}
+		pids = append(pids, int(list[i].Proc.P_pid))
 	}
-	return pids, nil
+	return pids, err
 }
 
 // ThreadStates returns the state of each process, because SIGSTOP stops all threads of a process at

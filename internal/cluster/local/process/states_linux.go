@@ -38,22 +38,19 @@ func readStat(path string) (ProcStat, error) {
 // StatOf returns the state of a process.
 func StatOf(pid int) (ProcStat, error) { return readStat(fmt.Sprintf("/proc/%d/stat", pid)) }
 
-func processes(want func(ProcStat) bool) ([]int, error) {
-	dirs, err := filepath.Glob("/proc/[0-9]*")
+func processes() (pids []int, err error) {
+	dir, err := os.Open("/proc")
 	if err != nil {
 		return nil, err
 	}
-	var pids []int
-	for _, dir := range dirs {
-		st, err := readStat(dir + "/stat")
-		if err != nil { // the process ended meanwhile
-			continue
-		}
-		if pid, err := strconv.Atoi(filepath.Base(dir)); err == nil && want(st) && st.State != "Z" {
+	defer dir.Close()
+	names, err := dir.Readdirnames(0)
+	for _, name := range names {
+		if pid, err := strconv.Atoi(name); err == nil {
 			pids = append(pids, pid)
 		}
 	}
-	return pids, nil
+	return pids, err
 }
 
 // ThreadStates returns the states of all threads of some processes, such as "T" or "S".
