@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file judges a run whose faults aim at the first hold of w1.
@@ -27,7 +29,7 @@ type Aimed struct {
 	// Doubt says why the run proves nothing. IsDisturbed is set if the machine is the reason.
 	Doubt       string
 	IsDisturbed bool
-	// IsStalled is set if the machine was slow, which may be why the run is inconclusive.
+	// IsStalled is set if the stalls before the release of w1 exceed the slack, which may be why the run is inconclusive.
 	IsStalled bool
 	// IsClose is set if the run proves its answer, but a calmer one may find a violation that it missed. With a guard,
 	// it means that the guard had nothing to refuse.
@@ -43,26 +45,20 @@ type Aimed struct {
 	RefusedHolder bool
 }
 
-const (
-	tooBusy = "the machine was too busy"
-	// leastMoved is the number of redirected acquires that show a lock to be out of reach. A run without a grant has no
-	// other evidence.
-	leastMoved = 10
-	// stallsInLease is the number of its longest stalls that must fit into the lease of a calm run.
-	stallsInLease = 20
-)
+const tooBusy = "the machine was too busy"
 
 // Judge adds to the verdict of a history whether the run has met its aim. isGuarded is set if the resource had a guard.
 func (aim Aim) Judge(h *history.History, v *Verdict, isGuarded bool) Aimed {
-	m := firstHoldIn(h)
-	x := Aimed{Worst: v.Worst(), HasTokens: m.HasTokens, IsStalled: m.StallInRun > h.Header.TTL/stallsInLease}
+	m, held := firstHoldIn(h)
+	stalls := facts.StallsOf(h)
+	x := Aimed{Worst: v.Worst(), HasTokens: m.HasTokens, IsStalled: stalls.Disturb(facts.Period{To: held.To}, aim.Slack)}
 	x.countFindings(v)
 	has := func(id string) bool {
 		return slices.ContainsFunc(v.Findings, func(f Finding) bool { return f.ID == id })
 	}
-	isLate := m.Stall > aim.Slack
+	isLate := stalls.Worst(held, tolerance.LateWindow).Total > aim.Slack // a longer hold renews its lease
 	switch {
-	case m.Moved >= leastMoved:
+	case m.Moved >= tolerance.LeastMoved:
 		x.Answer = NeverGranted
 		x.Story = fmt.Sprintf("Nobody got the lock. In %d acquires, the masters without its slot answered MOVED.", m.Moved)
 	case v.Disturbed != "":

@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/plural"
 )
@@ -48,9 +49,6 @@ const (
 
 // BugName returns the name of the bug behind a finding.
 func (f Finding) BugName() string { return strings.ReplaceAll(f.Kind(), "/", "-") }
-
-// If a run has this many excused findings of one name, they are a doubtful bug.
-const recurs = 3
 
 // bugList collects the bugs of a verdict.
 type bugList struct {
@@ -110,8 +108,8 @@ func (l *bugList) addFindings() {
 			l.add(b, Proved)
 		default:
 			excused[b.Name]++
-			isCalm := l.r.LongestStall(f.At-l.r.History.Header.TTL, b.To) < l.r.Tolerance.Delay
-			if f.ID != DoubleGrant && (excused[b.Name] == recurs || isCalm) { // the incidents have the double grants of a stall
+			isCalm := !l.r.Stalls.Disturb(facts.Period{From: f.At - l.r.History.Header.TTL, To: b.To}, l.r.Tolerance.Delay)
+			if f.ID != DoubleGrant && (excused[b.Name] == tolerance.Recurs || isCalm) { // the incidents have the double grants of a stall
 				l.add(b, Doubtful)
 			}
 			l.add(b, Noted)
@@ -147,9 +145,9 @@ func (l *bugList) addTwoLeases(x Incident) {
 func (l *bugList) confirmLongLease() {
 	suspected := slices.IndexFunc(l.bugs, func(b Bug) bool { return b.Name == LongLease })
 	blocked := slices.IndexFunc(l.v.Trials, func(t trial.Trial) bool {
-		return t.Scripted != nil && t.Hold == "" && !t.StuckFence && (t.Work == trial.Down || t.Work == trial.Stuck)
+		return t.Scripted != nil && t.Hold == "" && !t.Disturbed && !t.StuckFence && (t.Work == trial.Down || t.Work == trial.Stuck)
 	})
-	if suspected < 0 || blocked < 0 || l.v.Disturbed != "" {
+	if suspected < 0 || blocked < 0 {
 		return
 	}
 	b := l.bugs[suspected]

@@ -7,6 +7,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // no-grant: A worker reported that it had the lock, but no server had granted it. Either your code continued after a
@@ -49,7 +50,7 @@ func reusedLease(r *facts.Run, g *facts.Grant) *facts.Tenure {
 // paused before it could act on the reply does not count. Neither does a library with `silent_loss`, if a fault kept
 // its renewals away.
 func (d *detector) falseLeases(l *facts.Lock) {
-	late := worstLateness(d.r).total
+	late := d.r.Stalls.Worst(facts.Period{To: Forever}, min(d.r.History.Header.TTL, tolerance.LateWindow)).Total
 	for _, g := range l.Grants {
 		if g.Won != 0 && !g.Claimed {
 			d.falseLease(g, late)
@@ -112,7 +113,7 @@ func overclaims(r *facts.Run, o *facts.Op, said, end, late time.Duration) bool {
 		return false
 	}
 	rechecked := r.History.Header.Stepped && o.Ret.Validity > 0 // the next check repeats the claim without a delay
-	return !rechecked && o.Ret.T+said-end-stalledFor(r, o, "") > r.Tolerance.LateAnswer && !r.Stopped(o)
+	return !rechecked && o.Ret.T+said-end-r.Stalls.During(o, "") > r.Tolerance.LateAnswer && !r.Stopped(o)
 }
 
 // assumedLease returns the remaining lease that a client assumed when it answered. For an extend
@@ -144,19 +145,6 @@ func resumedAt(r *facts.Run, o *facts.Op) time.Duration {
 		}
 	}
 	return 0
-}
-
-// stalledFor returns the total time for which the harness, the host and a node had to wait for a
-// processor during an operation. The answer can be this much older than its recorded time. Stalls are
-// recorded late, so it also counts those shortly after the answer.
-func stalledFor(r *facts.Run, o *facts.Op, node string) time.Duration {
-	var sum time.Duration
-	for _, e := range r.StallsIn(o.Call.T, o.Ret.T+r.Tolerance.StallLag) {
-		if (e.Node == "" || e.Node == node) && (e.Host == "" || e.Host == o.Call.Host) {
-			sum += time.Duration(e.Value)
-		}
-	}
-	return sum
 }
 
 // trespassed reports whether an operation changed the lock of another host.

@@ -95,12 +95,8 @@ func (d *detector) doubtRecord() {
 // doubtMachine checks whether the machine disturbed the run. It must not look at the result of the
 // run. Otherwise runs with some results would be excluded more often, which distorts all rates.
 func (d *detector) doubtMachine() {
-	ttl := d.r.History.Header.TTL
-	for _, late := range []lateness{worstLateness(d.r), worstLease(d.r)} {
-		if late.total > d.r.Tolerance.Busy {
-			d.doubt(disturbed, nil, "the machine was too busy to test a lease of %s: within %s %s", ms(ttl), ms(late.window), late)
-			break
-		}
+	if late, isDisturbed := d.r.Disturbance(); isDisturbed {
+		d.doubt(disturbed, nil, "the machine was too busy to test a lease of %s: within %s %s", ms(d.r.History.Header.TTL), ms(late.Window), onDelay(late))
 	}
 	for i := range d.r.History.Events {
 		if e := &d.r.History.Events[i]; e.Kind == history.Shortage {

@@ -2,12 +2,13 @@ package checker
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
+	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file says whether a run that aims its faults at the first hold of w1 has met that moment.
@@ -21,8 +22,6 @@ type firstHold struct {
 	Contended  bool // a rival asked for the lock meanwhile
 	ToldInTime bool // w1 had no deadline of its own, and a rival got the lock: only a timely notice can stop w1
 	Refused    bool // w1 had asked in vain before w2 asked
-	// Stall is the longest wait for a processor during the hold or just after it. StallInRun is that of the whole run.
-	Stall, StallInRun time.Duration
 
 	// HasTokens is set if any grant had a fencing token.
 	HasTokens bool
@@ -30,22 +29,19 @@ type firstHold struct {
 	Moved int
 }
 
-// firstHoldIn also reads a history that proves nothing else.
-func firstHoldIn(h *history.History) firstHold {
-	var m firstHold
-	from, to := m.follow(h.Events)
-	waits := processorWaitsOf(h)
-	m.Stall, m.StallInRun = waits.worst(from, to+h.Header.TTL/10), waits.worst(0, math.MaxInt64)
+// firstHoldIn also reads a history that proves nothing else. held lasts from the grant to the release.
+func firstHoldIn(h *history.History) (m firstHold, held facts.Period) {
+	held.From, held.To = m.follow(h.Events)
 	m.HasTokens = slices.ContainsFunc(h.Events, func(e history.Event) bool { return isGrant(e) && e.Token > 0 })
 	if slices.ContainsFunc(h.Events, isGrant) {
-		return m
+		return m, held
 	}
 	for _, e := range h.Events {
 		if e.Do == history.Acquire && strings.Contains(e.Text, "MOVED ") { // the error code of Redis
 			m.Moved++
 		}
 	}
-	return m
+	return m, held
 }
 
 // follow reads the events up to the first release of w1, and returns the time of its hold.
@@ -71,8 +67,7 @@ func (m *firstHold) follow(events []history.Event) (from, to time.Duration) {
 			nodes = append(nodes, e.Node)
 			m.Nodes = len(nodes)
 		case asks && e.Host == firstRival && !asked:
-			const retrying = time.Second // a library may try again and again within one acquire
-			asked, m.Refused = true, !holds && (failed || first != nil && e.T-first.T > retrying)
+			asked, m.Refused = true, !holds && (failed || first != nil && e.T-first.T > tolerance.Retrying)
 		}
 		m.Contended = m.Contended || holds && asks && !own
 	}

@@ -25,7 +25,7 @@ func TestFirstHold(t *testing.T) {
 		"w1 gets it at last":     {[]history.Event{asks(0, "w1"), gets("w1", history.Failed, 0), gets("w1", history.OK, ms), asks(0, "w2")}, firstHold{Contended: true}},
 		"w1 has no own deadline": {[]history.Event{gets("w1", history.OK, 0), asks(0, "w2"), gets("w2", history.OK, 0)}, firstHold{Contended: true, ToldInTime: true}},
 	} {
-		got := firstHoldIn(&history.History{Events: c.events})
+		got, _ := firstHoldIn(&history.History{Events: c.events})
 		if got != c.want {
 			t.Errorf("%s: %+v, expected %+v", name, got, c.want)
 		}

@@ -67,7 +67,7 @@ func judgeBy(r *facts.Run, o Options, rules []rule, runRules []runRule) (*Verdic
 	j.word(v)
 	v.Incidents = slices.DeleteFunc(j.incidents(), func(x Incident) bool { return o.To > 0 && (x.At > o.To || x.Until < o.From) })
 	if v.Disturbed != "" {
-		v.Stalled = longestStall(r)
+		v.Stalled = r.Stalls.Longest()
 	}
 	v.decide(r.Form)
 	v.Steps = MainSteps(r, v)

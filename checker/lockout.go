@@ -167,7 +167,7 @@ func (d *detector) sleepingWaiters(l *facts.Lock) {
 			}
 			invited := v.Invites(o) && !(v.Readers && told[o])
 			slept := to - from
-			if !invited || slept <= d.r.Tolerance.Wakeup || slept-worstLease(d.r).total <= wakeupLimit(d.r, l, o, from) {
+			if !invited || slept <= d.r.Tolerance.Wakeup || slept-d.r.Stalls.In(facts.Period{From: from, To: to}) <= wakeupLimit(d.r, l, o, from) {
 				continue
 			}
 			told[o] = true

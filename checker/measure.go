@@ -11,6 +11,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file judges the runs behind an annual estimate. They are hundreds, and may have many locks, so their verdict has
@@ -99,7 +100,7 @@ func (m *Measurement) eachMeter() []*outage.Meter {
 	r := m.r
 	m.meters = []*outage.Meter{}
 	isSlow := func(g *facts.Grant) bool {
-		return len(g.Releases) == 0 || g.Acquire.Took()+r.ReturnTime(g.Releases[0])-g.Releases[0].Call.T > outage.Prompt
+		return len(g.Releases) == 0 || g.Acquire.Took()+r.ReturnTime(g.Releases[0])-g.Releases[0].Call.T > tolerance.Prompt
 	}
 	for _, lock := range r.Locks {
 		if len(r.Locks) == 1 || len(lock.Acquires) > len(lock.Grants) || slices.ContainsFunc(lock.Grants, isSlow) {

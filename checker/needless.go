@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
@@ -64,7 +63,7 @@ func (d *detector) lapses(l *facts.Lock) {
 		if stop == nil || stop.T <= ended || disturbedBefore(d.r, g.Host, stop, history.AddsLatency) {
 			continue
 		}
-		if stalledBetween(d.r, ended-d.r.TTL(g), ended+d.r.Tolerance.StallLag) > d.r.Tolerance.Delay/2 {
+		if d.r.Stalls.Disturb(facts.Period{From: ended - d.r.TTL(g), To: ended}, d.r.Tolerance.Lapse) {
 			continue
 		}
 		d.add(clue{ID: FalseLease, Grants: ids(g), At: ended, until: stop.T, Events: seqs(g.Ret(), stop)}, func(j *judge) string {
@@ -88,7 +87,7 @@ func (d *detector) lateSignals(l *facts.Lock) {
 			continue
 		}
 		ended := d.r.LeaseAt(g, facts.Pos(told))
-		isLate := ended < told.T && told.T-ended-stalledBetween(d.r, ended, told.T+d.r.Tolerance.StallLag) > d.r.Tolerance.Delay
+		isLate := ended < told.T && told.T-ended-d.r.Stalls.In(facts.Period{From: ended, To: told.T}) > d.r.Tolerance.Delay
 		if !isLate || disturbedBefore(d.r, g.Host, told, history.DelaysMessages, history.BreaksConnections, history.CutsLinks, history.RefusesWrites) {
 			continue
 		}
@@ -130,13 +129,6 @@ func endOfHold(g *facts.Grant) (first *history.Event) {
 		}
 	}
 	return first
-}
-
-func stalledBetween(r *facts.Run, from, to time.Duration) (sum time.Duration) {
-	for _, e := range r.StallsIn(from, to) {
-		sum += time.Duration(e.Value)
-	}
-	return sum
 }
 
 // crash: In `explore`, a worker process crashed after a fault. For example, the client threw an exception in the

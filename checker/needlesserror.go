@@ -20,7 +20,7 @@ func (d *detector) needlessErrors(l *facts.Lock) {
 		if o.Call.Lock != l.Name || !raised(o) || told[o.Call.Do] {
 			continue
 		}
-		mayBeTimeout := o.Took() > d.r.Tolerance.Delay || stalledFor(d.r, o, "") > 0
+		mayBeTimeout := o.Took() > d.r.Tolerance.Delay || d.r.Stalls.During(o, "") > 0
 		if mayBeTimeout || disturbedBefore(d.r, o.Call.Host, o.Ret) || !owesAnswer(d.r, l, o) {
 			continue
 		}

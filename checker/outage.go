@@ -63,7 +63,7 @@ func faultsOfOutage(r *facts.Run, late facts.Period) (acting []*facts.Fault) {
 		case f.Start == nil || f.Name == history.Deadline || f.Start.T > late.To:
 		case f.Hinders() && share(f) > late.Length()/5:
 			acting = append(acting, f)
-		case r.TimeOf(f.FeltUntil(r))+r.History.Header.TTL >= late.From-outage.Grace && (last == nil || f.Start.T < late.From && (f.Hinders() || !last.Hinders())):
+		case r.TimeOf(f.FeltUntil(r))+r.History.Header.TTL >= late.From-tolerance.Grace && (last == nil || f.Start.T < late.From && (f.Hinders() || !last.Hinders())):
 			last = f
 		}
 	}

@@ -46,7 +46,7 @@ func (d *detector) overstays(l *facts.Lock) {
 		}
 		asked := (o.Call.Wait + time.Second - 1).Truncate(time.Second)
 		limit := asked + max(d.r.Tolerance.Overstay, d.r.Tolerance.Overstay/2+asked/tolerance.WaitSlack)
-		if o.Took() <= limit || o.Took()-stalledFor(d.r, o, "") <= limit || disturbedBefore(d.r, o.Call.Host, o.Ret) {
+		if o.Took() <= limit || o.Took()-d.r.Stalls.During(o, "") <= limit || disturbedBefore(d.r, o.Call.Host, o.Ret) {
 			continue
 		}
 		d.add(clue{ID: Overstay, At: o.Ret.T, Lasted: o.Took() - o.Call.Wait, Events: seqs(o.Call, o.Ret)}, func(j *judge) string {

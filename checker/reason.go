@@ -143,7 +143,7 @@ func (q *inquiry) lateByItself(g *facts.Grant, at time.Duration) string {
 	switch {
 	case q.claimsFalsely(g, at):
 		return CauseFalseClaim
-	case q.r.LongestStall(max(g.Call().T, g.Got()-q.r.TTL(g)), q.holds[g.Index].EndT) > q.r.Tolerance.Delay: // an acquire may hang for many leases
+	case q.r.Stalls.Disturb(facts.Period{From: max(g.Call().T, g.Got()-q.r.TTL(g)), To: q.holds[g.Index].EndT}, q.r.Tolerance.Delay): // an acquire may hang for many leases
 		return CauseStall
 	}
 	return CauseOverrun

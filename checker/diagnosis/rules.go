@@ -6,23 +6,14 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/checker/outage"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/lazy"
 	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/redact"
 )
 
 // This file has a rule for each cause that lies in the servers or in the client. A rule returns nil without its evidence.
-
-const (
-	// longWait is longer than any call on a healthy connection.
-	longWait = time.Second
-	// fairChance is the least time that a client gets to find a new master.
-	fairChance = 2 * time.Second
-	// longestBackoff is more than a usual client waits between two dials.
-	longestBackoff = 8 * time.Second
-)
 
 // refusals are the errors of a master that takes no writes from anybody.
 var refusals = []string{"CLUSTERDOWN", "NOREPLICAS", "LOADING", "MASTERDOWN", "OOM", "MISCONF"}
@@ -36,7 +27,7 @@ func (w *worker) noServer() *Diagnosis {
 		d.Servers = lists.Where(w.granting, w.isAway)
 		return d
 	}
-	if w.promoted > w.From && w.To-w.promoted < min(fairChance, w.promoted-w.From) {
+	if w.promoted > w.From && w.To-w.promoted < min(tolerance.FairChance, w.promoted-w.From) {
 		d.For, d.Master = w.promoted-w.From, w.master()
 		return d
 	}
@@ -44,7 +35,7 @@ func (w *worker) noServer() *Diagnosis {
 		return nil
 	}
 	for _, class := range refusals {
-		if l := w.link(w.usable[0]); l.Errors[class].Last > w.lately() && l.Replies.Last-l.Errors[class].Last < longWait {
+		if l := w.link(w.usable[0]); l.Errors[class].Last > w.lately() && l.Replies.Last-l.Errors[class].Last < tolerance.LongWait {
 			d.Servers, d.Refusal = w.usable, class
 			return d
 		}
@@ -95,7 +86,7 @@ func (w *worker) expiredSession() *Diagnosis {
 		return nil
 	}
 	first, last := errors[0].Ret, errors[len(errors)-1].Ret
-	if last.T-first.T < longWait || last.T < w.lately() { // any client learns of the end by an error
+	if last.T-first.T < tolerance.LongWait || last.T < w.lately() { // any client learns of the end by an error
 		return nil
 	}
 	return &Diagnosis{Cause: ExpiredSession, For: w.To - first.T, Failed: len(errors), Error: quoted(last)}
@@ -106,7 +97,7 @@ func (w *worker) closedConnection() *Diagnosis {
 	hasConnection := func(l history.LinkTraffic) bool { return l.Open > 0 || l.Opened.Last > w.lately() }
 	failed := w.failed(w.lately())
 	mayBeDialing := slices.ContainsFunc(w.active, func(f *facts.Fault) bool { return !f.MovesAddress() })
-	if w.Traffic == nil || !w.IsFinal || mayBeDialing || w.To-w.served < longestBackoff || slices.ContainsFunc(w.links, hasConnection) {
+	if w.Traffic == nil || !w.IsFinal || mayBeDialing || w.To-w.served < tolerance.LongestRedial || slices.ContainsFunc(w.links, hasConnection) {
 		return nil
 	}
 	if len(failed) < 2 || len(failed) < len(w.returned(w.lately())) {
@@ -140,7 +131,7 @@ func (w *worker) waitedForAll() *Diagnosis {
 	var inCalls, lastSlow time.Duration
 	for _, o := range w.calls {
 		call := facts.Period{From: o.Call.T, To: w.r.ReturnTime(o)}.Within(w.Period)
-		if inCalls += call.Length(); call.Length() >= outage.Prompt {
+		if inCalls += call.Length(); call.Length() >= tolerance.Prompt {
 			d.For, lastSlow = max(d.For, call.Length()), call.From
 		}
 	}
@@ -150,7 +141,7 @@ func (w *worker) waitedForAll() *Diagnosis {
 			d.Answered, requests = d.Answered+1, max(requests, l.Requests.N)
 		}
 	}
-	if d.For == 0 || d.Answered < w.needed || inCalls/time.Duration(requests) < outage.Prompt/2 {
+	if d.For == 0 || d.Answered < w.needed || inCalls/time.Duration(requests) < tolerance.Prompt/2 {
 		return nil
 	}
 	return d
@@ -169,7 +160,7 @@ func (w *worker) needsAll() *Diagnosis {
 		isInTheWay := func(t *facts.Tenure) bool {
 			return slices.Contains(w.usable, t.Node) && t.Set.T < o.Call.T && t.LeaseEnd() > o.Call.T && (t.End == nil || t.End.T > o.Call.T)
 		}
-		isPrompt := o.Call.T > w.served && w.hasReturned(o) && o.Took() < outage.Prompt
+		isPrompt := o.Call.T > w.served && w.hasReturned(o) && o.Took() < tolerance.Prompt
 		return isPrompt && o.HasError() && o.Ret.Code != history.CodeTooLate && !slices.ContainsFunc(w.r.Tenures, isInTheWay)
 	}
 	isRecent := func(g *facts.Grant) bool { return w.lately() < g.Got() && g.Got() < w.To }
@@ -205,7 +196,7 @@ func (w *worker) staleTopology() *Diagnosis {
 		return nil
 	}
 	wasTold := func(l history.LinkTraffic) bool { return l.Topology.Last > w.known }
-	if slices.ContainsFunc(w.links, wasTold) || w.link(master).Requests.Last > w.promoted || w.To-w.known < longWait {
+	if slices.ContainsFunc(w.links, wasTold) || w.link(master).Requests.Last > w.promoted || w.To-w.known < tolerance.LongWait {
 		return nil
 	}
 	hasEnded := slices.ContainsFunc(w.returned(w.known), func(o *facts.Op) bool { return o.Result() != history.OK })
@@ -233,7 +224,7 @@ var blocking = []string{"WAIT", "WAITAOF", "BLPOP", "BRPOP", "BRPOPLPUSH", "BLMO
 func (w *worker) deadLink() *history.LinkTraffic {
 	dead := lists.Where(w.links, func(l history.LinkTraffic) bool {
 		isUnseen := l.WaitingSince == 0
-		if l.Waiting == 0 || !isUnseen && w.To-l.WaitingSince < longWait {
+		if l.Waiting == 0 || !isUnseen && w.To-l.WaitingSince < tolerance.LongWait {
 			return false
 		}
 		return isUnseen || w.isAway(l.Node) || !slices.Contains(w.granting, l.Node) || w.Traffic.Redis && !slices.Contains(blocking, l.Command)
@@ -242,7 +233,7 @@ func (w *worker) deadLink() *history.LinkTraffic {
 		return nil
 	}
 	isLater := func(l history.LinkTraffic) bool {
-		return w.isSentinel(l.Node) && w.isAway(l.Node) && dead[0].WaitingSince > 0 && l.Opened.Last > dead[0].WaitingSince && w.To-l.Opened.Last > longestBackoff
+		return w.isSentinel(l.Node) && w.isAway(l.Node) && dead[0].WaitingSince > 0 && l.Opened.Last > dead[0].WaitingSince && w.To-l.Opened.Last > tolerance.LongestRedial
 	}
 	return &dead[max(0, slices.IndexFunc(dead, isLater))]
 }

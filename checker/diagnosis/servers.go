@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file says which servers could grant the lock at the end of an outage.
@@ -31,7 +32,7 @@ type servers struct {
 func serversAt(r *facts.Run, o Outage) *servers {
 	s := &servers{Outage: o, r: r, needed: 1, named: map[string]string{}}
 	for _, f := range r.Faults {
-		lasts := f.Heal != nil && f.Heal.T >= o.To-longWait || f.Does(history.StrandsConnections)
+		lasts := f.Heal != nil && f.Heal.T >= o.To-tolerance.LongWait || f.Does(history.StrandsConnections)
 		if f.Start != nil && f.Proved != nil && f.Start.T < o.To && lasts {
 			s.active = append(s.active, f)
 		}

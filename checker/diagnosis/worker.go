@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/clean"
 )
 
@@ -82,7 +83,7 @@ func (w *worker) hasReturned(o *facts.Op) bool {
 
 // hung returns the pending call if it was too long for a healthy connection, or nil.
 func (w *worker) hung() *facts.Op {
-	if o := w.pending(); o != nil && w.To-o.Call.T >= longWait {
+	if o := w.pending(); o != nil && w.To-o.Call.T >= tolerance.LongWait {
 		return o
 	}
 	return nil

@@ -43,6 +43,3 @@ func IsShown(e *history.Event) bool {
 // Bound returns the time after which a state counts as endless. A round is the time in which a follower replaces a
 // dead leader. The fixed part covers timeouts and pauses after errors, which do not follow the lease.
 func Bound(round time.Duration) time.Duration { return 6*round + 2*time.Minute }
-
-// Instant is the longest overlap that may come from the order in which two hosts tell their roles.
-const Instant = 50 * time.Millisecond

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // Kind names a broken rule.
@@ -52,7 +53,7 @@ func (s *State) Limits() (all []Limit) {
 	for _, c := range s.candidates {
 		switch {
 		case c.Runs() && c.abdicated != nil: // a client may clear its role for the moment of a renewal
-			all = append(all, Limit{Breach{Kind: Abdication, Host: *c, From: c.abdicated}, c.abdicated.T + Instant})
+			all = append(all, Limit{Breach{Kind: Abdication, Host: *c, From: c.abdicated}, c.abdicated.T + tolerance.Instant})
 		case c.Dead || c.Stopping == nil || s.has(StoppedLeader):
 		case c.Stopped == nil:
 			limit(HangingStop, c, c.Stopping)
@@ -77,7 +78,7 @@ func (s *State) limitOfOverlap() Limit {
 	leaders := s.Leaders()
 	sound := slices.DeleteFunc(slices.Clone(leaders), func(c *Candidate) bool { return c.Disturbed })
 	if len(sound) > 1 && !s.broken {
-		return Limit{Breach{Kind: NeedlessOverlap, Host: *sound[1], Other: *sound[0], From: sound[1].Elected}, sound[1].Elected.T + Instant}
+		return Limit{Breach{Kind: NeedlessOverlap, Host: *sound[1], Other: *sound[0], From: sound[1].Elected}, sound[1].Elected.T + tolerance.Instant}
 	}
 	stale, rightful := leaders[0], leaders[1]
 	if !stale.Hindered() && (rightful.Hindered() || !stale.Disturbed) {

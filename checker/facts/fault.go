@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // Fault is one fault of the run, with the events of its steps.
@@ -86,12 +86,6 @@ func (f *Fault) Acted(r *Run, from, to int64) bool {
 	return f.Start != nil && Pos(f.Start) <= to && f.Until(r) >= from
 }
 
-// The bounds of the time between two retransmissions of TCP, with room for the first one of a dial.
-const (
-	leastBackoff   = time.Second
-	LongestBackoff = 2 * time.Minute
-)
-
 // FeltUntil is like Until, but includes the next retransmission after a silent fault. TCP doubles its wait each
 // time, so a client may hang for as long again as the fault has lasted.
 func (f *Fault) FeltUntil(r *Run) int64 {
@@ -100,7 +94,7 @@ func (f *Fault) FeltUntil(r *Run) int64 {
 		return end
 	}
 	t := r.TimeOf(end)
-	return max(end, r.instant(t+min(t-f.Start.T+leastBackoff, LongestBackoff)).Pos)
+	return max(end, r.instant(t+min(t-f.Start.T+tolerance.LeastBackoff, tolerance.LongestBackoff)).Pos)
 }
 
 // Felt reports whether the fault may have hindered a client at some time in [from, to].

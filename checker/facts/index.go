@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sort"
 	"sync"
-	"time"
 
 	"lockchaos/internal/history"
 )
@@ -170,22 +169,6 @@ func (r *Run) keptLocks(f *Fault, survivals []*history.Event) bool {
 // can lose data needs its own evidence: a lock that each of its servers still had after the restart.
 func (r *Run) Survived(from, to int64) bool {
 	return !slices.ContainsFunc(r.mayForget, func(f *Fault) bool { return f.Acted(r, from, to) })
-}
-
-// StallsIn returns the stalls that were recorded in [from, to].
-func (r *Run) StallsIn(from, to time.Duration) []*history.Event {
-	since := r.Stalls[sort.Search(len(r.Stalls), func(i int) bool { return r.Stalls[i].T >= from }):]
-	return since[:sort.Search(len(since), func(i int) bool { return since[i].T > to })]
-}
-
-// LongestStall returns the longest time that one process has waited for a processor, within a period.
-func (r *Run) LongestStall(from, to time.Duration) (longest time.Duration) {
-	waits := map[string]time.Duration{}
-	for _, e := range r.StallsIn(from+1, to+r.Tolerance.StallLag-1) {
-		waits[e.Host+e.Node] += time.Duration(e.Value)
-		longest = max(longest, waits[e.Host+e.Node])
-	}
-	return longest
 }
 
 // TrespassesIn returns the trespasses of any host during an operation.

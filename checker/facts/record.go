@@ -69,7 +69,7 @@ type Run struct {
 	Ledger    []*Entry
 	Faults    []*Fault
 	Exits     []*history.Event
-	Stalls    []*history.Event
+	Stalls    Stalls
 	// Masters holds the changes of the master that each Sentinel reported.
 	Masters []*history.Event
 
@@ -132,7 +132,7 @@ func New(h *history.History) (*Run, error) {
 	}
 	r.Form, _ = r.Rules.Form(h.Header.Guard)
 	r.collectAbilities()
-	r.Tolerance = r.tolerances()
+	r.Tolerance, r.Stalls = r.tolerances(), StallsOf(r.History)
 	r.collectReporters()
 	for i := range h.Events {
 		if err := r.add(&h.Events[i], i); err != nil {
@@ -203,8 +203,6 @@ func (r *Run) add(e *history.Event, i int) error {
 		return r.addFault(e)
 	case history.Exit:
 		r.Exits = append(r.Exits, e)
-	case history.Stall:
-		r.Stalls = append(r.Stalls, e)
 	case history.Master:
 		r.Masters = append(r.Masters, e)
 	case history.Record:

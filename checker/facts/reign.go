@@ -1,9 +1,8 @@
 package facts
 
 import (
-	"time"
-
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // Reign is a time in which a node was the master. It begins when a Sentinel names the node, or when the node runs the
@@ -17,9 +16,6 @@ type Reign struct {
 	// IsStale is set if a replaced master ran commands, and nobody then announced it.
 	IsStale bool
 }
-
-// longestAnnouncement is how long a new master may work before a Sentinel names it.
-const longestAnnouncement = 3 * time.Second
 
 // succession follows the masters through a history.
 type succession struct {
@@ -48,7 +44,7 @@ func (r *Run) findReigns() []*Reign {
 	for _, m := range s.all {
 		if m.Node != rightful {
 			announced := r.MasterFrom(m.Node, Pos(m.Began)-1)
-			m.Rightful, m.IsStale = rightful, reigned[m.Node] && (announced.Event == nil || announced.T > m.From+longestAnnouncement)
+			m.Rightful, m.IsStale = rightful, reigned[m.Node] && (announced.Event == nil || announced.T > m.From+tolerance.Announcement)
 		}
 		if reigned[m.Node] = true; !m.IsStale {
 			rightful = m.Node

@@ -7,19 +7,11 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
-)
-
-const (
-	// Prompt is the longest time of a call that neither hangs nor waits for the lock.
-	Prompt = 500 * time.Millisecond
-	// roundTrip is the longest time of a request to healthy servers, even over a slow link.
-	roundTrip = 125 * time.Millisecond
-	// longestSleep is how long a client may sleep inside an acquire, although the lock is free.
-	longestSleep = 2 * time.Second
+	"lockchaos/internal/history/tolerance"
 )
 
 // MayOverrun reports whether some work can outlast the lease. A client keeps a margin.
-func MayOverrun(work, ttl time.Duration) bool { return work > ttl*9/10 }
+func MayOverrun(work, ttl time.Duration) bool { return work > ttl-ttl/tolerance.Margin }
 
 // absences returns when no lock could help a worker: it was dead or paused, could not reach the resource, or was on the
 // small side of a split.
@@ -42,7 +34,7 @@ func absences(r *facts.Run) map[string]facts.Periods {
 		}
 	}
 	for _, e := range r.Ledger {
-		if e.Op.Ret != nil && e.Op.Took() > Prompt {
+		if e.Op.Ret != nil && e.Op.Took() > tolerance.Prompt {
 			all[e.Op.Call.Host] = append(all[e.Op.Call.Host], Period{From: e.Op.Call.T, To: e.Op.Ret.T})
 		}
 	}
@@ -95,8 +87,8 @@ func (m *Meter) handover(g, next *facts.Grant) (p Period, isUsual bool) {
 	if next != nil {
 		p.To = next.Got()
 	}
-	isSlow := m.r.ReturnTime(release)-p.From > roundTrip || next != nil && next.Won > 0 && p.To-m.r.TimeOf(next.Won) > roundTrip
-	return p, !isSlow && !m.strikesIn(p.From, p.To) && !release.HasError() && 0 < p.Length() && p.Length() <= longestSleep+m.longestRetry
+	isSlow := m.r.ReturnTime(release)-p.From > tolerance.RoundTrip || next != nil && next.Won > 0 && p.To-m.r.TimeOf(next.Won) > tolerance.RoundTrip
+	return p, !isSlow && !m.strikesIn(p.From, p.To) && !release.HasError() && 0 < p.Length() && p.Length() <= tolerance.LongestSleep+m.longestRetry
 }
 
 // isSplit reports whether a fault leaves some workers without the servers of the others. A cut that only prepares a

@@ -6,10 +6,8 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
-
-// Grace is how long a job may take beyond its work.
-const Grace = time.Second
 
 // job lasts from its first try until its work was accepted and its release has returned.
 type job struct {
@@ -26,12 +24,11 @@ type job struct {
 // hangs reports whether a try was too long for a wait behind rivals. A client that waits inside its acquire looks like
 // one that hangs, until a fair lock would have served it many times.
 func (m *Meter) hangs(o *facts.Op) bool {
-	const turns = 10
-	if took := m.r.ReturnTime(o) - o.Call.T; took <= Prompt || o.Result() == history.Refused && took <= longestSleep { // it backs off
+	if took := m.r.ReturnTime(o) - o.Call.T; took <= tolerance.Prompt || o.Result() == history.Refused && took <= tolerance.LongestSleep { // it backs off
 		return false
 	}
 	served := slices.CompactFunc(slices.Clone(m.HoldsIn(Period{From: o.Call.T, To: m.r.ReturnTime(o)})), func(a, b Hold) bool { return a.Grant.Host == b.Grant.Host })
-	return o.HasError() || m.refusesAtOnce || len(served) > turns*len(m.r.Hosts)
+	return o.HasError() || m.refusesAtOnce || len(served) > tolerance.FairTurns*len(m.r.Hosts)
 }
 
 // jobsOf takes the tries of one worker.
@@ -72,7 +69,7 @@ func (m *Meter) jobsOf(worker string, tries []*facts.Op) (all []job) {
 
 // lateTimes returns when the clock of a job ran, after the grace.
 func (m *Meter) lateTimes(x job) (late facts.Periods) {
-	if x.Length() <= Grace {
+	if x.Length() <= tolerance.Grace {
 		return nil
 	}
 	behind := x.Period // a new job does not sleep, so a handover counts only after a rival's work
@@ -80,10 +77,10 @@ func (m *Meter) lateTimes(x job) (late facts.Periods) {
 		behind.From = min(max(x.From, rivals[0].From), x.To)
 	}
 	runs := facts.Merged(slices.Concat(facts.Periods{{From: x.From, To: behind.From}}, m.taken.Outside(behind), x.troubles))
-	left, stopped := Grace, x.From
+	left, stopped := tolerance.Grace, x.From
 	for _, p := range m.absent[x.worker].Outside(x.work.Outside(runs...)...) {
 		if m.strikesIn(stopped, p.From) { // this job may have waited since an earlier fault, which a new one has not met
-			left = Grace
+			left = tolerance.Grace
 		}
 		if left < p.Length() {
 			late = append(late, Period{From: p.From + left, To: p.To})

@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // Period is a time of a run.
@@ -55,7 +56,7 @@ func New(r *facts.Run, l *facts.Lock, mayOverrun bool) *Meter {
 		}
 		tries[o.Call.Host], asked = append(own, o), max(asked, r.ReturnTime(o))
 	}
-	m.Workers, m.refusesAtOnce = len(tries), refusals != nil && Median(refusals) <= roundTrip
+	m.Workers, m.refusesAtOnce = len(tries), refusals != nil && Median(refusals) <= tolerance.RoundTrip
 	m.findWork(l, mayOverrun)
 	for worker, own := range tries {
 		for _, x := range m.jobsOf(worker, own) {
@@ -118,9 +119,6 @@ type Outage struct {
 	jobs []Period
 }
 
-// mostTurns is how many rivals may work between two late times of one outage. After more, the job has only been queueing.
-const mostTurns = 3
-
 // IsDownAt reports whether a job was late both before and after a time.
 func (o Outage) IsDownAt(t time.Duration) bool {
 	return slices.ContainsFunc(o.jobs, func(p Period) bool { return p.From <= t && t <= p.To })
@@ -160,7 +158,7 @@ func (m *Meter) measure(from time.Duration, part func(Period) Period) (o Outage)
 			}
 			o.Lost += m.shareOf(counted, hanging)
 			o.Period = Period{From: min(cmp.Or(o.From, counted.From), counted.From), To: max(o.To, counted.To)}
-			if last := len(o.jobs) - 1; last >= first && len(m.HoldsIn(Period{From: o.jobs[last].To, To: counted.From})) <= mostTurns {
+			if last := len(o.jobs) - 1; last >= first && len(m.HoldsIn(Period{From: o.jobs[last].To, To: counted.From})) <= tolerance.MostTurns {
 				o.jobs[last].To = counted.To
 			} else {
 				o.jobs = append(o.jobs, counted)
@@ -225,7 +223,7 @@ func (m *Meter) Longest() (longest Outage) {
 	for _, x := range m.late {
 		all = append(all, Period{From: x.late[0].From - m.restBefore(x), To: x.late[0].From})
 		for _, p := range x.late {
-			all = append(all, Period{From: p.From, To: p.To + 2*Grace})
+			all = append(all, Period{From: p.From, To: p.To + 2*tolerance.Grace})
 		}
 	}
 	for _, p := range facts.Merged(all) {

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/checker/outage"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/duration"
 )
 
@@ -28,12 +28,6 @@ type Absence struct {
 	Hangs    bool `json:"hangs,omitempty"`
 	ReadOnly bool `json:"read_only,omitempty"`
 }
-
-// If no call has failed, a time without service counts from these lengths on.
-const (
-	leastAbsence       = outage.Prompt
-	leastAfterFailover = 100 * time.Millisecond // if we have moved the address
-)
 
 // trouble is a call that got no proper answer.
 type trouble struct {
@@ -70,9 +64,9 @@ func (j *Judge) absences() (all []Absence) {
 		took = []time.Duration{0}
 	}
 	slices.Sort(took)
-	least := leastAfterFailover
+	least := tolerance.LeastAbsence
 	if j.isOnUsersServer() || j.move() == nil {
-		least = leastAbsence
+		least = tolerance.Prompt
 	}
 	l := listener{j, facts.Merged(taken), max(least, 4*took[(len(took)*4-1)/5])} // some clients wait within an acquire
 	for _, worker := range slices.SortedFunc(maps.Keys(calls), facts.ByNumber) {
@@ -86,7 +80,7 @@ func (j *Judge) absences() (all []Absence) {
 func (j *Judge) isUsual(o *facts.Op) bool {
 	f := j.move()
 	isBeforeMove := f == nil || f.strike().Start == nil || o.Ret.Seq < f.strike().Start.Seq
-	isUndisturbed := f != nil || !j.isDisturbed(facts.Pos(o.Call), facts.Pos(o.Ret))
+	isUndisturbed := f != nil || !j.hasFault(facts.Pos(o.Call), facts.Pos(o.Ret))
 	return isBeforeMove && isUndisturbed && o.Ret.Code != history.CodeNoAnswer
 }
 

@@ -120,7 +120,7 @@ func (j *Judge) usualHandover() time.Duration {
 	for i := 1; i < len(j.lock.Grants); i++ {
 		before, g := j.lock.Grants[i-1], j.lock.Grants[i]
 		switch {
-		case len(before.Releases) == 0, j.isDisturbed(before.Returned(), g.Returned()), j.stayedTaken(before.Releases[0], g):
+		case len(before.Releases) == 0, j.hasFault(before.Returned(), g.Returned()), j.stayedTaken(before.Releases[0], g):
 			missed = nil
 		case g.Host == before.Host:
 			missed = append(missed, period{From: before.Releases[0].Call.T, To: g.Got()})

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"lockchaos/checker/facts"
-	"lockchaos/checker/outage"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file says whether the workers got the lock until the end of a run.
@@ -41,8 +41,7 @@ func (j *Judge) end() time.Duration {
 // stuckTime is the time without work that makes a lock stuck. A slow run may reach its deadline in a shorter outage. With
 // a long lease, a run waits for two of them and for the last retransmission of TCP.
 func (j *Judge) stuckTime() time.Duration {
-	const leases = 12
-	return min(leases*j.ttl(), 2*j.ttl()+facts.LongestBackoff) * 3 / 4
+	return min(tolerance.StuckLeases*j.ttl(), 2*j.ttl()+tolerance.LongestBackoff) * 3 / 4
 }
 
 // Standstill describes workers that never got the lock again.
@@ -143,15 +142,20 @@ func (j *Judge) findEnding() (x ending) {
 		return !j.hangs(lastCall[worker]) && (e == nil || !e.OnOldMaster)
 	}
 	areStranded := x.waiting != nil && !slices.ContainsFunc(x.waiting, mayBeSlow)
-	switch stalled := j.r.LongestStall(quiet, end); {
-	case stalled <= (end-quiet)/10, areStranded && stalled <= (end-quiet)/2:
+	idle := period{From: quiet, To: end}
+	slack := idle.Length() / tolerance.TimedOut
+	if areStranded {
+		slack = idle.Length() / tolerance.Starved
+	}
+	switch {
+	case !j.r.Stalls.Disturb(idle, slack):
 		return x
 	case x.kept != nil && outlivedARelease(x.kept): // load cannot make a successful release leave its key
 		return x
 	case j.hasStuckFence(j.lastWork(), end): // the resource has proven that, however busy the machine was
 		return ending{}
 	default:
-		return ending{waiting: x.waiting, doubt: &Gap{Why: BusyMachine, Length: stalled}}
+		return ending{waiting: x.waiting, doubt: &Gap{Why: BusyMachine, Length: j.r.Stalls.In(idle)}}
 	}
 }
 
@@ -168,8 +172,7 @@ func (j *Judge) findStarvation() (x ending) {
 	if len(j.faults) > 0 || j.isOnUsersServer() {
 		return x
 	}
-	const suspicious, certain = 4, 10
-	taken, longest := j.taken, outage.Prompt/2
+	taken, longest := j.taken, tolerance.Prompt/2
 	waits := map[string]period{}
 	for _, o := range j.lock.Acquires {
 		wait, isWaiting := waits[o.Call.Host]
@@ -187,10 +190,10 @@ func (j *Judge) findStarvation() (x ending) {
 	var unlucky []string
 	for _, worker := range slices.SortedFunc(maps.Keys(waits), facts.ByNumber) {
 		wait := waits[worker]
-		free := taken.Outside(wait).Length() - j.r.LongestStall(wait.From, wait.To)
-		if free > certain*longest {
+		free := taken.Outside(wait).Length() - j.r.Stalls.In(wait)
+		if free > tolerance.SureStarved*longest {
 			x.waiting = append(x.waiting, worker)
-		} else if free > suspicious*longest {
+		} else if free > tolerance.MayBeStarved*longest {
 			unlucky = append(unlucky, worker)
 		}
 	}
@@ -256,7 +259,7 @@ func (j *Judge) standstill(waiting []string) *Standstill {
 		s.Waiting, s.Since = append(s.Waiting, w), max(s.Since, w.LastGrant)
 	}
 	struck := slices.DeleteFunc(slices.Clone(j.faults), func(f *fault) bool { return f.start() == nil })
-	isLater := func(f *fault) bool { return f.start().T > s.Since+j.ttl()+outage.Prompt }
+	isLater := func(f *fault) bool { return f.start().T > s.Since+j.ttl()+tolerance.Prompt }
 	switch {
 	case len(struck) == 0 || isLater(struck[0]):
 		s.BeforeFaults = true

@@ -246,8 +246,8 @@ func (j *Judge) actedBetween(f *fault, from, to time.Duration) bool {
 	return f.start() != nil && f.start().T <= to && j.r.TimeOf(f.last) >= from
 }
 
-// isDisturbed reports whether a fault was active at some position in [from, to].
-func (j *Judge) isDisturbed(from, to int64) bool {
+// hasFault reports whether a fault was active at some position in [from, to].
+func (j *Judge) hasFault(from, to int64) bool {
 	return slices.ContainsFunc(j.faults, func(f *fault) bool { return f.acted(from, to) })
 }
 
@@ -282,20 +282,6 @@ func (f *fault) failedEnd() *history.Event {
 }
 
 func isAtEnd(p *facts.Fault, step *history.Event) bool { return p.Heal != nil && step.Seq > p.Heal.Seq }
-
-// isHindered reports whether this machine took a third of the lease from the workers that competed with a struck
-// holder: a server needed that long to restart, or a process waited that long. It does not look at the result.
-func (j *Judge) isHindered(f *fault) bool {
-	if f.hitsHolder() || !f.tookEffect() || j.leads(f) {
-		return false
-	}
-	strike, struck, most := f.strike(), f.struck().T, j.ttl()/3
-	if f.cutsMinority() { // the cut has taken half of the hold
-		most /= 2
-	}
-	isSlowRestart := strike.Does(history.EndsNode) && strike.Proved.T-struck > most
-	return isSlowRestart || j.r.LongestStall(struck, struck+most) > most
-}
 
 // deadServer returns a server whose record ends without any fault, or "".
 func (j *Judge) deadServer() string {

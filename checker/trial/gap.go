@@ -20,6 +20,8 @@ type Gap struct {
 	Quorum     int           `json:"quorum,omitempty"`
 	LastError  *ClientError  `json:"last_error,omitempty"`
 	Standstill *Standstill   `json:"standstill,omitempty"`
+	// Excused is set if the stalls in one trial may be the reason. The gap then costs only that trial, and the later ones.
+	Excused bool `json:"excused,omitempty"`
 }
 
 // Why is the kind of a gap.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file says what happened on the user's own Redis, with the times of day. We see neither its servers nor its faults.
@@ -53,20 +53,14 @@ func (j *Judge) journal() *Journal {
 	if len(j.r.Ops) > 0 {
 		d.From = j.r.Ops[0].Call.T
 	}
-	var stalls []period
-	for _, e := range j.r.Stalls {
-		if length := time.Duration(e.Value); length >= leastAbsence {
-			stalls = append(stalls, period{From: e.T - length, To: e.T})
-		}
-	}
-	for _, p := range facts.Merged(stalls) {
+	for _, p := range j.r.Stalls.AtLeast(tolerance.Prompt) {
 		d.Blind = keep(d, d.Blind, Span{p.From, p.To - p.From})
 	}
 	answers := j.answers()
 	for _, a := range j.away {
 		d.SawFailover = d.SawFailover || a.ReadOnly
 		d.To = max(d.To, a.From+a.Length)
-		if a.Never || a.Length < leastAbsence || !j.isOnlyStall(period{From: a.From, To: a.From + a.Length}, answers) {
+		if a.Never || a.Length < tolerance.Prompt || !j.isOnlyStall(period{From: a.From, To: a.From + a.Length}, answers) {
 			d.Absences = keep(d, d.Absences, a)
 		}
 	}
@@ -126,7 +120,7 @@ func (j *Judge) judgeJournal(p *Progress, violations []Violation) {
 	for _, x := range violations {
 		switch {
 		case !x.IsUnseen:
-		case slices.ContainsFunc(signs, func(sign time.Duration) bool { return sign < x.Until+sureAfter }):
+		case slices.ContainsFunc(signs, func(sign time.Duration) bool { return sign < x.Until+tolerance.SureAfter }):
 			t.Outcome = Broke
 		default:
 			p.Gap = &Gap{Why: EarlyOverlap}

@@ -23,8 +23,9 @@ type Progress struct {
 	// LongestOutage is the longest of the outages, and Downtime their sum.
 	LongestOutage time.Duration `json:"longest_outage,omitempty"`
 	Downtime      time.Duration `json:"downtime,omitempty"`
-	// Stalled is the longest time for which this machine kept a process waiting.
-	Stalled time.Duration `json:"stalled,omitempty"`
+	// Stalled adds up the stalls of the run. Disturbed is set if those of one lease exceed its slack.
+	Stalled   time.Duration `json:"stalled,omitempty"`
+	Disturbed bool          `json:"disturbed,omitempty"`
 	// StuckFences has the times at which a fence had refused each holder for a lease.
 	StuckFences []time.Duration `json:"stuck_fences,omitempty"`
 	// EndedEarly is set if the user has ended the run. It then promises no faults, and its lock is not stuck.
@@ -127,9 +128,10 @@ func (j *Judge) Judge(violations []Violation) ([]Trial, *Progress) {
 	}
 	p := &Progress{
 		Until: j.workEnd(), Lost: int64(j.lock.Resource.Missing()), Contention: j.contention(),
-		LongestOutage: j.meter.Longest().Lost, Downtime: j.meter.Within(period{To: j.workEnd()}).Lost, Stalled: j.r.LongestStall(0, j.workEnd()),
+		LongestOutage: j.meter.Longest().Lost, Downtime: j.meter.Within(period{To: j.workEnd()}).Lost, Stalled: j.r.Stalls.In(period{To: j.workEnd()}),
 		StuckFences: j.stuckFences, EndedEarly: j.endedEarly, DeadServer: j.deadServer(), Worked: j.worked(),
 	}
+	_, p.Disturbed = j.r.Disturbance()
 	for _, e := range j.lock.Resource.Accepted {
 		if j.lock.Resource.Harm(e) > 0 {
 			p.WrongWrites++
@@ -145,6 +147,7 @@ func (j *Judge) Judge(violations []Violation) ([]Trial, *Progress) {
 		p.Gap = j.gap()
 	}
 	j.diagnose(p, trials)
+	j.excuseGap(p, trials)
 	j.addErrors(p, trials)
 	for i, f := range j.faults {
 		trials[i].Steps, trials[i].JobSteps = j.stepsOf(f, &trials[i]), j.jobSteps(f)

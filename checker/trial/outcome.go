@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file gives each trial its facts, and a scripted one its outcome.
@@ -57,7 +58,7 @@ func (j *Judge) addHolder(t *Trial, f *fault) {
 // after its own end is the last moment at which one of them can make a job late.
 func (j *Judge) endOf(f *fault) time.Duration {
 	if !j.isScripted() {
-		return min(j.end(), j.r.TimeOf(f.last)+j.ttl()+outage.Grace)
+		return min(j.end(), j.r.TimeOf(f.last)+j.ttl()+tolerance.Grace)
 	}
 	later := j.faults[slices.Index(j.faults, f)+1:]
 	if i := slices.IndexFunc(later, (*fault).wasTried); i >= 0 {
@@ -93,10 +94,12 @@ func (j *Judge) outcomeOf(f *fault, o outage.Outage, end time.Duration) *Scripte
 		s.Reason = j.doubtAbout(f, work, o.Period)
 		s.LockLost = s.Reason == "" && j.wasLostUnheard(f)
 	}
+	d := j.disturbanceOf(f, end)
+	j.discountStalls(&s, f, o, d)
 	if s.Reason != "" {
 		s = Scripted{Outcome: Untested, Work: Untested, Reason: s.Reason, FollowsOverrun: s.Reason == NotBare && j.followsOverrun(f)}
 	}
-	s.Hold, s.Hindered = f.hold(), j.isHindered(f)
+	s.Hold, s.Stalled, s.Disturbed = f.hold(), d.stalled, d.ofRivals || d.ofWork
 	if g := j.holder(f); g != nil {
 		s.Attempts = len(slices.Collect(j.competing(period{From: f.strike().Start.T, To: j.holds[g.Index].EndT}, g.Host)))
 	}
@@ -126,7 +129,7 @@ func (j *Judge) doubtAbout(f *fault, work Outcome, late period) Reason {
 		return NoServer
 	case f.hold() == Usual && !f.delaysCommand(): // the stretched trial looks for a second holder
 		return ""
-	case j.isHindered(f) && !j.wasHeard(g, f.strike().Proved.T):
+	case j.isSlowRestart(f) && !j.wasHeard(g, f.strike().Proved.T):
 		return SlowMachine
 	case !f.hitsHolder() && j.wasLostAfterHold(g):
 		return HoldEnded
@@ -153,12 +156,11 @@ func (j *Judge) doubtAbout(f *fault, work Outcome, late period) Reason {
 
 // hasMissedOldMaster reports whether the acquire that should meet a promotion went straight to the new master.
 func (j *Judge) hasMissedOldMaster(f *fault, g *facts.Grant) bool {
-	const straight = 125 * time.Millisecond
 	strike := f.strike()
 	isAimed := j.leads(f) && strike.Does(history.StopsNode, history.ReplacesMaster) && g.Call().Seq > strike.Proved.Seq
 	hasTried := slices.ContainsFunc(j.lock.Acquires, func(o *facts.Op) bool { return strike.Proved.Seq < o.Call.Seq && o.Call.Seq < g.Call().Seq })
 	isOnOldMaster := func(t *facts.Tenure) bool { return slices.Contains(strike.Targets, t.Node) && !facts.ByNobody(t.Set) }
-	return isAimed && !hasTried && g.Acquire.Took() < straight && !slices.ContainsFunc(g.Tenures, isOnOldMaster)
+	return isAimed && !hasTried && g.Acquire.Took() < tolerance.RoundTrip && !slices.ContainsFunc(g.Tenures, isOnOldMaster)
 }
 
 // wasLostAfterHold reports whether a rival got the lock within the lease of a holder, whose release had reached no
@@ -226,5 +228,5 @@ func (j *Judge) competing(in period, holder string) iter.Seq[*facts.Op] {
 // hasSlowRivals is false if the workers take fixed turns.
 func (j *Judge) hasSlowRivals() bool {
 	takesTurns := func(f *fault) bool { return j.leads(f) || slices.ContainsFunc(f.strikes(), delaysCommand) }
-	return j.handover > j.ttl()/2 && !slices.ContainsFunc(j.faults, takesTurns)
+	return j.handover > j.r.Tolerance.Handover && !slices.ContainsFunc(j.faults, takesTurns)
 }

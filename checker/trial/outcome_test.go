@@ -17,19 +17,21 @@ func TestWhyATrialWithoutTwoHoldersIsNoEvidence(t *testing.T) {
 		name, lines string
 		reason      trial.Reason
 		attempts    int
-		isHindered  bool
+		isDisturbed bool
 	}{
 		{"a rival is refused", refused, "", 1, false},
 		{"nobody asks", "", trial.NoRival, 0, false},
 		{"a rival asks only before the fault", "150-151 w2 acquire refused\n", trial.NoRival, 0, false},
-		{"this machine stalls, but a server answers a rival", stall + refused, "", 1, true},
+		{"this machine stalls for less than the slack", "580 stall 300\n" + refused, "", 1, false},
+		{"it stalls for longer, and a server answers a rival once", stall + refused, trial.SlowMachine, 1, true},
+		{"short stalls add up", "300 stall 120\n450 stall 120\n580 stall 120\n" + refused, trial.SlowMachine, 1, true},
 		{"it stalls, and no server answers", stall + failed, trial.SlowMachine, 1, true},
 	} {
 		x, want := judged(t, heldLong+fault("f1", "slow", "n1", 200, 800, "try=1")+c.lines).Trials[0], trial.Untested
 		if c.reason == "" {
 			want = trial.Held
 		}
-		if x.Outcome != want || x.Reason != c.reason || x.Attempts != c.attempts || x.Hindered != c.isHindered {
+		if x.Outcome != want || x.Reason != c.reason || x.Attempts != c.attempts || x.Disturbed != c.isDisturbed {
 			t.Errorf("%s: %+v", c.name, *x.Scripted)
 		}
 	}

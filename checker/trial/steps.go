@@ -9,8 +9,8 @@ import (
 	"lockchaos/checker/chain"
 	"lockchaos/checker/diagnosis"
 	"lockchaos/checker/facts"
-	"lockchaos/checker/outage"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/lists"
 )
 
@@ -130,7 +130,7 @@ func (j *Judge) idleSteps(in period) chain.Chain {
 		}
 		free = max(free, j.holds[g.Index].EndT)
 	}
-	if idle.Length() < 2*outage.Grace {
+	if idle.Length() < 2*tolerance.Grace {
 		return nil
 	}
 	var asking []string

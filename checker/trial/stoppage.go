@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/checker/facts"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file finds the times without work on the user's own Redis, and their causes. The causes come from the answers
@@ -49,9 +50,6 @@ var causeOfAnswer = map[string]Cause{
 	history.CodeServerUp: "", history.CodeServerDown: Unreachable, history.CodeServerDenies: Denied,
 	history.CodeReplica: NoWrites, history.CodeNoWrites: NoWrites, history.CodeOldPrimary: OldPrimary,
 }
-
-// sureAfter is the time in which at least one whole question of ours falls.
-const sureAfter = 2 * time.Second
 
 func (j *Judge) notes(codes ...string) (all []history.Event) {
 	for _, e := range j.r.History.Events {
@@ -113,7 +111,7 @@ func (j *Judge) stoppages(answers []Answer) (all []Stoppage) {
 	wasHeldBack := j.notes(history.CodeHeldTooLong) != nil
 	gaps := j.gapsInWork(period{From: began, To: j.lastReturn()})
 	for i, gap := range gaps {
-		least := leastAbsence
+		least := tolerance.Prompt
 		if i == 0 { // the clients connect first
 			least *= 2
 		}
@@ -132,7 +130,7 @@ func (j *Judge) stoppages(answers []Answer) (all []Stoppage) {
 // isOnlyStall reports whether this machine stalled for most of a time, and no new connection met a problem in it.
 func (j *Judge) isOnlyStall(p period, answers []Answer) bool {
 	showsProblem := func(a Answer) bool { return a.Cause != "" && a.From < p.To && p.From < a.From+a.Length }
-	return j.r.LongestStall(p.From, p.To) > p.Length()/2 && !slices.ContainsFunc(answers, showsProblem)
+	return j.r.Stalls.Disturb(p, p.Length()/tolerance.Starved) && !slices.ContainsFunc(answers, showsProblem)
 }
 
 func (j *Judge) lastReturn() (last time.Duration) {
@@ -173,11 +171,11 @@ func (j *Judge) gapsInWork(in period) (all []period) {
 // released the lock is no sign of an outage. last may be nil.
 func (j *Judge) sinceAsked(gap period, last *facts.Grant, tries map[string][]*facts.Op) period {
 	released := gap.From
-	if last != nil && last.Released() && last.Releases[0].Ret != nil && last.Releases[0].Ret.T < gap.From+leastAbsence {
+	if last != nil && last.Released() && last.Releases[0].Ret != nil && last.Releases[0].Ret.T < gap.From+tolerance.Prompt {
 		released = last.Releases[0].Ret.T
 	}
 	isUnserved := func(o *facts.Op) bool {
-		return o.Result() != history.Refused || j.asked(o) >= released || j.took(o) >= leastAbsence
+		return o.Result() != history.Refused || j.asked(o) >= released || j.took(o) >= tolerance.Prompt
 	}
 	first := gap.To
 	for _, own := range tries {
@@ -208,7 +206,9 @@ func (j *Judge) causesIn(gap period, explained []Answer) (all []Answer) {
 		}
 		all[i].Length += min(step, gap.To-t)
 	}
-	isUnsure := func(a Answer) bool { return (a.Cause == Client || a.Cause == LeftoverKey) && a.Length < sureAfter }
+	isUnsure := func(a Answer) bool {
+		return (a.Cause == Client || a.Cause == LeftoverKey) && a.Length < tolerance.SureAfter
+	}
 	slices.SortStableFunc(all, func(a, b Answer) int { return cmp.Compare(a.From+a.Length, b.From+b.Length) })
 	return slices.DeleteFunc(all, isUnsure)
 }

@@ -65,8 +65,10 @@ type Scripted struct {
 	AfterRepair bool `json:"after_repair,omitempty"`
 	// BareMajority is set if the holder in a violation had only a bare majority of the servers.
 	BareMajority bool `json:"bare_majority,omitempty"`
-	// Hindered is set if this machine was too slow to leave the competing workers their time.
-	Hindered bool `json:"hindered,omitempty"`
+	// Stalled adds up the stalls in the worst time that could decide the trial. Disturbed is set if they were enough to
+	// change its outcome. Such a trial is untested, unless the stalls cannot explain its outcome.
+	Stalled   time.Duration `json:"stalled,omitempty"`
+	Disturbed bool          `json:"hindered,omitempty"`
 	// StuckFence is set if the work was stuck only because the fence refused each holder.
 	StuckFence bool `json:"stuck_fence,omitempty"`
 	// WaitedForLease is set if jobs were late only until the lease of a holder that did not release had ended.
@@ -141,7 +143,7 @@ const (
 	NoServer      Reason = "no-server"       // the lock was given without its only server
 	NoRival       Reason = "no-rival"        // no other worker asked in time
 	AskedNoServer Reason = "asked-no-server" // the clients of the other workers kept them out without a request
-	SlowMachine   Reason = "slow-machine"    // this machine left the other workers no time
+	SlowMachine   Reason = "slow-machine"    // the trial was disturbed, or a restart left the other workers no time
 	HoldEnded     Reason = "hold-ended"      // the fault took the lock only after the holder had finished
 	NotBare       Reason = "not-bare"        // the holder had more servers than a bare majority
 	MissedMoment  Reason = "missed-moment"   // the holder asked only when its client knew the new master

@@ -109,7 +109,7 @@ func (j *Judge) wasRepairedEarly(f *fault, o outage.Outage) bool {
 // costsOnlyALease reports whether a holder that did not release has stopped the work for at most its lease and a second.
 // No lock with a lease does better.
 func (j *Judge) costsOnlyALease(f *fault, end time.Duration) bool {
-	most, struck := j.ttl()+outage.Grace, f.strike().Start.T
+	most, struck := j.ttl()+tolerance.Grace, f.strike().Start.T
 	hasResumed := len(j.meter.HoldsIn(period{From: struck, To: struck + most})) > 0
 	return (f.strike().Does(history.EndsHost) || f.delaysCommand()) && hasResumed && j.meter.Within(period{From: struck, To: end}).Lost <= most
 }

@@ -120,7 +120,7 @@ func TestChanceMakesNoRandomNightWorse(t *testing.T) {
 	}
 }
 
-func TestABusyNightIsChangedButNotWorse(t *testing.T) {
+func TestAFailureOfDisturbedTrialsIsInconclusive(t *testing.T) {
 	night := func(work string, status results.Status) *results.Result {
 		return &results.Result{
 			Complete: true, Cells: []results.Check{{Lock: "single", Name: "single: crash, work", Words: work}},
@@ -129,7 +129,7 @@ func TestABusyNightIsChangedButNotWorse(t *testing.T) {
 	}
 	x := CompareChecks(night("back", results.Passed), night("down", results.Known))
 	text := strings.Join(x.CauseLines(), "\n")
-	if x.ExitCode() != 0 || !strings.Contains(text, "changed: single: crash, work: down, against back before") || !strings.Contains(text, "was busy") {
+	if x.ExitCode() != results.ExitInconclusive || !strings.Contains(text, "changed: single: crash, work: down, against back before") || !strings.Contains(x.Gap, "busy machine") {
 		t.Errorf("exit code %d:\n%s", x.ExitCode(), text)
 	}
 }

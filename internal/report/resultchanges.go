@@ -42,8 +42,7 @@ func CompareChecks(a, b *results.Result) *Comparison {
 		case mayBeRevealed:
 			change, x.Gap = "only after", searchedLess
 		case c.Disturbed && before == results.Passed:
-			change = "changed"
-			c.Words += ". The machine was busy, so this does not count as a regression"
+			change, x.Gap = "changed", c.Name+" has failed only in trials that the busy machine disturbed: repeat the test"
 		case isNew:
 			f := failureOf(b, c)
 			f.IsRare = !paired && isRare(c)

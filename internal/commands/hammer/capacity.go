@@ -87,33 +87,40 @@ func (p *Plan) fitWorkers() error {
 		s.Workers, fit, f.name)
 }
 
-// The workers that one processor can carry in runs that mostly wait. Those of the table ask more often, and their
-// Sentinels have short timers.
-const inYear, inTable = 36, 18
+// mostWaiting is the most workers for one processor, in runs that mostly wait.
+const mostWaiting = 70
 
-// runsAtOnce returns how many such runs fit side by side.
-func (p *Plan) runsAtOnce(workers, workersPerProcessor int) int {
+// fewestPerProcessor is the number of runs for each processor that go on however busy the machine is.
+const fewestPerProcessor = 2
+
+// runsAtOnce returns how many such runs fit side by side on an idle machine. The throttle may admit fewer.
+func (p *Plan) runsAtOnce(workers int) int {
 	const ofServers = 128 << 20
 	byMemory := p.machine.bytes * 3 / 4 / (ofServers + int64(workers)*p.footprint().bytes)
-	return cmp.Or(p.jobs, max(1, int(min(byMemory, int64(workersPerProcessor*p.machine.processors/workers)))))
+	return cmp.Or(p.jobs, max(1, int(min(byMemory, int64(mostWaiting*p.machine.processors/workers)))))
 }
 
-// gate lets only a few of those runs start at once, so that the others are not disturbed.
-// The JVMs of one run keep two processors busy, and Redisson opens 150 connections for each worker on Sentinel.
-func (p *Plan) gate() runner.Gate {
+// throttle follows the load of this machine, unless the user has fixed the number of runs, or a failover must meet them all.
+// The JVMs of one run keep two processors busy at their start, and Redisson opens 150 connections for each worker on Sentinel.
+func (p *Plan) throttle() *runner.Throttle {
+	starts, fewest := p.machine.processors, cmp.Or(p.jobs, fewestPerProcessor*p.machine.processors)
 	if p.footprint() == javaWorker {
-		return make(runner.Gate, p.machine.processors/2)
+		starts = p.machine.processors / 2
 	}
-	return make(runner.Gate, p.machine.processors+1)
+	if p.awaitsFailover {
+		fewest = len(p.rows())
+	}
+	return runner.NewThrottle(starts, fewest)
 }
 
 // sideBySide returns how long runs of some lengths take, if each begins as soon as it has room.
-func (p *Plan) sideBySide(lengths []time.Duration, workers, workersPerProcessor int) time.Duration {
-	ends := make([]time.Duration, p.runsAtOnce(workers, workersPerProcessor))
+func (p *Plan) sideBySide(lengths []time.Duration, places, workers int) time.Duration {
+	ends := make([]time.Duration, places)
+	const startOfServers = 500 * time.Millisecond // of processor time
 	var started time.Duration
 	for _, length := range slices.Backward(slices.Sorted(slices.Values(lengths))) {
 		first := slices.Index(ends, slices.Min(ends))
-		started = max(started, ends[first]) + (time.Second+time.Duration(workers)*p.footprint().start)/time.Duration(p.machine.processors)
+		started = max(started, ends[first]) + (startOfServers+time.Duration(workers)*p.footprint().start)/time.Duration(p.machine.processors)
 		ends[first] = started + usualStart + length
 	}
 	return slices.Max(ends)

@@ -32,6 +32,9 @@ func (p *Plan) Run(ctx context.Context, batch runner.Batch, progress io.Writer, 
 	if err := p.fitToWorld(batch); err != nil {
 		return nil, err
 	}
+	if batch.Throttle == nil && !batch.IsSimulated() {
+		batch.Throttle = p.throttle()
+	}
 	planned := p.emptyResult()
 	meter := p.newMeter(planned, batch, progress, columns)
 	meter.start(ctx.Done())
@@ -78,32 +81,35 @@ func (t *test) rowOf(j *job) *tally.Row {
 	return lists.Find(t.counted(j.lock).Rows, func(row *tally.Row) bool { return row.Guard == j.guard })
 }
 
-// playRound runs, judges and counts some jobs at the same time.
+// playRound runs, judges and counts some jobs, as many at a time as this machine carries. They start in their order.
 func (t *test) playRound(ctx context.Context, jobs []*job) error {
 	t.played++
 	if err := t.assign(jobs); err != nil {
 		return err
 	}
-	t.meter.follow(t.result.counts, t.batch.Dir, jobs, usualStart+t.longest(jobs), t.waves(t.batch, jobs))
+	batch := forRepeats(t.batch, jobs)
+	t.meter.follow(t.result.counts, t.tailsOf(jobs), t.lengthOf(batch, jobs))
 	atOnce := len(jobs)
-	if t.batch.IsSimulated() && t.mayRunOutOfMemory() { // save the counts after each run
-		atOnce = max(1, t.batch.Jobs)
+	if batch.IsSimulated() && t.mayRunOutOfMemory() { // save the counts after each run
+		atOnce = max(1, batch.Jobs)
 	}
 	for some := range slices.Chunk(jobs, atOnce) {
-		if err := t.runAndCount(ctx, t.batch, some); err != nil {
+		if err := t.runAndCount(ctx, batch, some); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// assign gives each job its scenario. If some count in the same row, their names tell them apart.
+// assign gives each job its scenario. If some count in the same row, the names of the later ones tell them apart.
 func (t *test) assign(jobs []*job) error {
-	isNumbered := t.isSideBySide() || shareRows(jobs)
 	for i, j := range jobs {
 		l, name := j.lock, roundName
-		if isNumbered {
+		if t.isSideBySide() || j.repeats > 0 || slices.ContainsFunc(jobs[:i], j.sharesRow) {
 			name = fmt.Sprint(roundName, "-", i+1, "-", scenario.Word(j.round.faults[0].Kind.Name))
+		}
+		if j.repeats > 0 {
+			name += fmt.Sprint("-repeat", j.repeats)
 		}
 		if j.hasSettings() {
 			changed, err := t.withText(l, catalogue.Recommended(l.Deployment))
@@ -121,23 +127,18 @@ func (t *test) assign(jobs []*job) error {
 	return nil
 }
 
-func shareRows(jobs []*job) bool {
-	return slices.ContainsFunc(jobs, func(j *job) bool {
-		return slices.ContainsFunc(jobs, func(other *job) bool { return other != j && other.lock == j.lock && other.guard == j.guard })
-	})
-}
+func (j *job) sharesRow(other *job) bool { return other.lock == j.lock && other.guard == j.guard }
 
 func (t *test) runAndCount(ctx context.Context, batch runner.Batch, jobs []*job) error {
 	broken := runAndCheck(ctx, batch, jobs)
-	if errors.Is(broken, runner.ErrCommand) && !slices.ContainsFunc(jobs, func(j *job) bool { return !j.hasSettings() }) {
-		for _, j := range jobs { // this version of a client lacks the settings
+	for _, j := range jobs {
+		if j.isRefused && t.counted(j.lock).Applies(catalogue.CrashWithSettings) {
 			t.counted(j.lock).SetNotApplicable(catalogue.CrashWithSettings)
 		}
-		return nil
 	}
-	if err := errors.Join(broken, t.keepEvidence(batch.Jobs, jobs)); err != nil {
+	if err := errors.Join(broken, t.keepEvidence(min(batch.Jobs, t.machine.processors), jobs)); err != nil {
 		return err
 	}
-	t.meter.follow(t.result.counts, "", nil, 0, 0)
+	t.meter.follow(t.result.counts, nil, 0)
 	return t.result.saveSoFar()
 }

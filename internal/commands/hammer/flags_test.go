@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/checker/outage"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/plan"
 	"lockchaos/internal/commands/hammer/tally"
@@ -21,6 +20,7 @@ import (
 	"lockchaos/internal/engine/experiment"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/testkit/testtier"
 	"lockchaos/workloads"
 )
@@ -350,9 +350,9 @@ func checkOutages(t *testing.T, c *hammered) {
 			t.Errorf("a split leaves one worker with the only server, but the work is %s", work)
 		case k == catalogue.Delay && l.Voters == 0 && work == trial.Down:
 			t.Errorf("a slow server answers each request, but the work is down for %s", tries.Longest())
-		case takesTheServer && slices.ContainsFunc(tries, func(x tally.Trials) bool { return slices.Min(x.Outages) < (l.DownAfter-outage.Grace)/2 }):
+		case takesTheServer && slices.ContainsFunc(tries, func(x tally.Trials) bool { return slices.Min(x.Outages) < (l.DownAfter-tolerance.Grace)/2 }):
 			t.Errorf("%s: a failover is shorter than the down-after of %s: %+v", k.Name, l.DownAfter, tries)
-		case k == catalogue.Restart && hasOneServer && tries.Longest() < (c.locks[0].Setup.RestartDelay-outage.Grace)/2:
+		case k == catalogue.Restart && hasOneServer && tries.Longest() < (c.locks[0].Setup.RestartDelay-tolerance.Grace)/2:
 			t.Errorf("the only server stayed down for %s, but the outage is %s", c.locks[0].Setup.RestartDelay, tries.Longest())
 		}
 	}

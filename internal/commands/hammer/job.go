@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"lockchaos/checker"
@@ -16,6 +15,7 @@ import (
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 	"lockchaos/internal/sys/standstill"
+	"lockchaos/internal/text/lists"
 )
 
 // job is one run: a round for one lock with one guard.
@@ -23,6 +23,10 @@ type job struct {
 	lock  *lock
 	guard string
 	round round
+	// repeats counts the earlier runs of its faults, which this machine has disturbed.
+	repeats int
+	// isRemedy is set if it tries the setting of a client. isRefused is set if the version of the client lacks its settings.
+	isRemedy, isRefused bool
 
 	scenario *scenario.Scenario
 	key      results.Key
@@ -49,22 +53,13 @@ func (p *Plan) jobsOf(r round) (jobs []*job) {
 }
 
 // isOptional reports whether a job only measures an outage that a stretched hold may have hidden.
-func (j *job) isOptional() bool {
+func (p *Plan) isOptional(j *job) bool {
 	k := j.round.alone()
-	return j.round.isWatched() && k != nil && plan.HasStretchedRound(k) && k.Combines == nil
+	return !p.isSideBySide() && j.round.isWatched() && k != nil && plan.HasStretchedRound(k) && k.Combines == nil
 }
 
 // hasSettings reports whether the workers get the client settings that we recommend.
 func (j *job) hasSettings() bool { return j.round.alone() == catalogue.CrashWithSettings }
-
-// mayJoin reports whether the jobs of two rounds may run at the same time. An old library may refuse our settings, which
-// ends all runs beside it.
-func (j *job) mayJoin(other *job) bool {
-	isShort := func(j *job) bool {
-		return len(j.round.faults) == 1 && j.round.length == 0 && !(j.hasSettings() && j.lock.External())
-	}
-	return isShort(j) && isShort(other)
-}
 
 // assign gives a job its scenario, and the number that its folder and its seed follow.
 func (j *job) assign(s *scenario.Scenario, number int) {
@@ -74,9 +69,15 @@ func (j *job) assign(s *scenario.Scenario, number int) {
 func (j *job) path() string { return filepath.ToSlash(j.key.Path()) }
 
 // runAndCheck gives each job its saved run, with the verdict of Porcupine and of the checker. It does each run once,
-// with the times of its scenario, however busy the machine is.
+// with the times of its scenario, however busy the machine is. A refused job gets no run.
 func runAndCheck(ctx context.Context, batch runner.Batch, jobs []*job) error {
 	r := runner.Round{Jobs: batch.Jobs}
+	jobOf := func(k results.Key) *job { return lists.Find(jobs, func(j *job) bool { return j.key == k }) }
+	r.Spares = func(k results.Key) bool {
+		j := jobOf(k)
+		j.isRefused = j.hasSettings() || j.isRemedy
+		return j.isRefused
+	}
 	batch.Scenarios = nil
 	for _, j := range jobs {
 		r.Keys, batch.Trials = append(r.Keys, j.key), j.key.Trial
@@ -88,16 +89,15 @@ func runAndCheck(ctx context.Context, batch runner.Batch, jobs []*job) error {
 		running, stop = windingDown(ctx)
 		defer stop()
 		batch.EndEarly = ctx.Done()
-		r.Together = batch.Gate == nil // with a gate, the first servers would idle until the last have started
 	}
 	runs, err := batch.RunRound(running, r)
 	cutShort := ctx.Err() != nil
 	if errors.Is(err, runner.ErrCommand) || errors.Is(err, standstill.Err) || cutShort && isSimulated && len(runs) < len(jobs) {
 		return err // a part of a simulated round would favour the first locks
 	}
-	for _, j := range jobs {
-		if i := slices.IndexFunc(runs, func(a *results.Assessment) bool { return a.Key == j.key }); i >= 0 {
-			j.run, j.cutShort = runs[i], cutShort
+	for _, a := range runs {
+		if j := jobOf(a.Key); !j.isRefused {
+			j.run, j.cutShort = a, cutShort
 		}
 	}
 	return err

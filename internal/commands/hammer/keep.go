@@ -8,23 +8,30 @@ import (
 	"path/filepath"
 	"slices"
 
+	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/report"
 	"lockchaos/internal/report/page"
+	"lockchaos/internal/text/lists"
 )
 
-// keepEvidence counts the runs of a round, and adds them to their rows. A long test keeps only the runs to which a row
-// refers. Each run that stays gets its page.
+// keepEvidence counts the runs of a round, and adds them to their rows in their order. A long test keeps only the runs to
+// which a row refers, the disturbed ones and their repeats. Each run that stays gets its page.
 func (t *test) keepEvidence(atOnce int, jobs []*job) error {
-	if shareRows(jobs) {
-		atOnce = 1
-	}
-	err := onAllProcessors(context.Background(), atOnce, jobs, func(j *job) error {
+	added := lists.Map(jobs, func(*job) chan struct{} { return make(chan struct{}) })
+	err := eachNumber(context.Background(), atOnce, len(jobs), func(i int) error {
+		j := jobs[i]
 		defer func() { j.history = nil }() // it takes much memory
-		if err := j.count(); err != nil {
-			return err
+		err := j.count()
+		if i > 0 {
+			<-added[i-1]
 		}
-		if j.counts != nil && t.add(j) {
+		keep := err == nil && j.counts != nil && t.add(j)
+		close(added[i])
+		switch {
+		case err != nil:
+			return err
+		case keep:
 			return j.savePage(t.batch.Dir)
 		}
 		return os.RemoveAll(filepath.Join(t.batch.Dir, j.key.Path()))
@@ -38,7 +45,11 @@ func (t *test) keepEvidence(atOnce int, jobs []*job) error {
 // add adds the counts of a job to its row. It reports whether the run must be kept.
 func (t *test) add(j *job) (keep bool) {
 	row := t.rowOf(j)
-	if keep = row.Add(j.counts) || t.isOneCycle; !keep {
+	if j.repeats > 0 {
+		t.result.counts.Repeats += tally.Cell(j.counts.Trials).N()
+	}
+	keep = row.Add(j.counts) || t.isOneCycle || j.repeats > 0 || len(j.disturbed()) > 0
+	if !keep {
 		row.Drop(j.counts)
 	}
 	return keep

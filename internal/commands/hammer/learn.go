@@ -151,7 +151,7 @@ func (p *Plan) tryOut(ctx context.Context, batch runner.Batch, l *lock, jobs int
 
 // unsavedRun runs a scenario without a guard, and leaves no files.
 func unsavedRun(ctx context.Context, batch runner.Batch, s *scenario.Scenario, seed int64, pilot runner.Pilot) (h *history.History, err error) {
-	run := runner.Run{Name: s.Name, World: batch.WorldName, Scenario: s, Guard: workload.None, Seed: seed, Keep: new(history.History), Pilot: pilot, Gate: batch.Gate}
+	run := runner.Run{Name: s.Name, World: batch.WorldName, Scenario: s, Guard: workload.None, Seed: seed, Keep: new(history.History), Pilot: pilot}
 	if run.Dir, err = filepath.Abs("."); err != nil {
 		return nil, err
 	}
@@ -162,5 +162,7 @@ func unsavedRun(ctx context.Context, batch runner.Batch, s *scenario.Scenario, s
 	if batch.Around != nil {
 		return run.Keep, run.DoIn(batch.Around, batch.World, io.Discard)
 	}
+	run.Ticket = batch.Throttle.Admit(ctx)
+	defer run.Ticket.Leave()
 	return run.Keep, run.Do(ctx, batch.World, io.Discard)
 }

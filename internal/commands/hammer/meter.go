@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"maps"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -15,6 +14,7 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/report/progress"
+	"lockchaos/internal/text/lists"
 )
 
 // meter tells the display how far a call has come. It takes the counters from the answers that the workers get.
@@ -24,13 +24,12 @@ type meter struct {
 	ended   sync.WaitGroup
 
 	mu     sync.Mutex
-	before tally.Result  // a copy of the counts before this round
-	tails  map[int]*tail // by the index of the row
+	before tally.Result // a copy of the counts before this round
+	tails  []*tail
 	pace   progress.Pace
 	work   progress.Work
-	// past is the planned time of the earlier rounds, and length that of a run of this one. waves is as in Plan.waves.
+	// past is the planned time of the earlier rounds, and length that of this one.
 	past, length time.Duration
-	waves        int
 	step         string        // after the rounds
 	counts       string        // see followSimulation
 	later        time.Duration // of the steps after that one
@@ -76,21 +75,24 @@ func (m *meter) stop() {
 	m.forget()
 }
 
-// follow ends the last round, and begins to read the histories of the next. Its runs take some waves of some length.
-func (m *meter) follow(r *tally.Result, dir string, jobs []*job, length time.Duration, waves int) {
+// tailsOf returns a reader for the history of each job.
+func (t *test) tailsOf(jobs []*job) []*tail {
+	return lists.Map(jobs, func(j *job) *tail {
+		row := slices.Index(t.result.counts.Rows, t.rowOf(j))
+		return &tail{job: j, row: row, length: usualStart + t.takes(j), path: filepath.Join(t.batch.Dir, j.key.Path(), results.HistoryFile)}
+	})
+}
+
+// follow ends the last round, and begins to read the histories of the next, which has a planned length.
+func (m *meter) follow(r *tally.Result, tails []*tail, length time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.forget()
-	m.before = r.Copy()
-	m.past += time.Duration(m.waves) * m.length
-	m.length, m.waves = length, waves
+	m.before, m.tails = r.Copy(), tails
+	m.past += m.length
+	m.length = length
 	m.work.Done = m.past.Seconds()
-	m.work.Planned = max(m.work.Planned, (m.past + time.Duration(waves)*length).Seconds())
-	m.tails = map[int]*tail{}
-	for _, j := range jobs {
-		isItsRow := func(row *tally.Row) bool { return row.Lock == j.lock.name && row.Guard == j.guard }
-		m.tails[slices.IndexFunc(r.Rows, isItsRow)] = &tail{job: j, path: filepath.Join(dir, j.key.Path(), results.HistoryFile)}
-	}
+	m.work.Planned = max(m.work.Planned, (m.past + length).Seconds())
 }
 
 // expectControls adds the time of the controls, which the first announcement could not include.
@@ -133,32 +135,27 @@ func (m *meter) followWait(step string, length time.Duration) {
 	m.display.Begin(m.pace)
 }
 
-// refresh shows the slowest run of a round. If its runs follow each other, it shows their mean.
+// refresh shows how much of their planned time the runs of a round have behind them.
 func (m *meter) refresh() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := progress.Status{Work: m.work, Counts: m.counts, Doing: m.step, Hint: "Ctrl-C ends the test."}
-	runs, slowest, sum := map[int]answer.Glimpse{}, m.length, time.Duration(0)
-	for _, i := range slices.Sorted(maps.Keys(m.tails)) {
-		t := m.tails[i]
+	runs := map[int]answer.Glimpse{}
+	var done, planned time.Duration
+	for _, t := range m.tails {
 		t.read()
-		runs[i] = t.Glimpse
-		if t.noun != "" {
-			s.Doing = cmp.Or(s.Doing, "Fault: "+t.noun+".") // the other runs get the same faults
-		}
-		position := t.position(m.length)
+		runs[t.row] = answer.Glimpse{Added: runs[t.row].Added + t.Added, Value: runs[t.row].Value + t.Value}
+		position := t.position()
 		if m.pace == progress.Simulated {
-			position = min(t.latest, m.length)
+			position = min(t.latest, t.length)
 		}
-		slowest = min(slowest, position)
-		sum += position
+		if t.noun != "" && position < t.length {
+			s.Doing = cmp.Or(s.Doing, "Fault: "+t.noun+".")
+		}
+		done, planned = done+position, planned+t.length
 	}
-	switch n := time.Duration(len(m.tails)); {
-	case n == 0:
-	case m.waves > 1, m.pace == progress.Simulated:
-		s.Done = (m.past + time.Duration(m.waves)*sum/n).Seconds()
-	default:
-		s.Done = (m.past + slowest).Seconds()
+	if planned > 0 {
+		s.Done = m.past.Seconds() + m.length.Seconds()*done.Seconds()/planned.Seconds()
 	}
 	s.Table = answer.WritesSoFar(&m.before, runs)
 	m.invite()

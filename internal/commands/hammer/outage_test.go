@@ -10,6 +10,7 @@ import (
 	"lockchaos/checker/facts"
 	"lockchaos/checker/outage"
 	"lockchaos/internal/commands/hammer/annual"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/testkit/testtier"
 	"lockchaos/workloads"
 )
@@ -91,7 +92,7 @@ func TestAStuckFenceIsAnOutage(t *testing.T) {
 		o.Work.Value = d.between(20*time.Millisecond, o.TTL.Value/4).String()
 		c, _ := simulated(t, o, nil)
 		stuck := c.result.Rows[0].StuckFences()
-		if len(stuck) == 0 || stuck.Longest() < (o.TTL.Value-outage.Grace)*3/4 { // we repair it after a lease
+		if len(stuck) == 0 || stuck.Longest() < (o.TTL.Value-tolerance.Grace)*3/4 { // we repair it after a lease
 			t.Errorf("%s: %+v", commandOf(o), stuck)
 		}
 	})

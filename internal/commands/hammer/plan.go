@@ -5,7 +5,6 @@ package hammer
 
 import (
 	"context"
-	"runtime"
 	"slices"
 	"time"
 
@@ -170,21 +169,15 @@ func (p *Plan) Batch() (batch runner.Batch, needed []string) {
 	return batch, needed
 }
 
-// atOnce returns how many runs of a round this machine carries.
+// atOnce returns the most runs that may be under way.
 func (p *Plan) atOnce() int {
-	const runsPerProcessor, workersPerProcessor = 5, 40 // they mostly wait
-	processors := max(2, runtime.NumCPU())
-	fit := max(1, min(runsPerProcessor*processors, workersPerProcessor*processors/p.settings.Workers))
-	switch runs := len(p.rows()); {
+	switch {
 	case p.world == scenario.Simulation:
 		return p.processors()
 	case p.awaitsFailover:
-		return runs
-	case len(p.kinds) > 0: // several rounds can share the machine
-		return min(fit, max(runs, p.footprint().perProcessor*processors/p.settings.Workers))
-	default:
-		return min(fit, runs)
+		return len(p.rows())
 	}
+	return p.runsAtOnce(p.settings.Workers)
 }
 
 // emptyResult returns the result of the test before its first run.

@@ -219,7 +219,7 @@ func (s *orderedSum) add(number int, jobs []*job) (kept []*job) {
 		delete(s.early, t.played)
 	}
 	s.unsaved += len(kept)
-	t.meter.follow(t.result.counts, "", nil, s.roundTime, 1)
+	t.meter.follow(t.result.counts, nil, s.roundTime)
 	return kept
 }
 

@@ -40,7 +40,6 @@ func (t *test) measureOnServers(ctx context.Context, all []*yearLock) {
 		return
 	}
 	batch := t.batch
-	batch.Gate = t.gate()
 	var plans []*faultcost.RealPlan
 	var runs []faultcost.Playable
 	for _, x := range all {
@@ -67,7 +66,7 @@ func (t *test) measureOnServers(ctx context.Context, all []*yearLock) {
 
 func (t *test) playOnServers(ctx context.Context, runs []faultcost.Playable) {
 	t.meter.followWait("Measuring the cost of each fault for the annual estimate, in "+plural.Count(len(runs), "run")+".", t.timeOf(runs))
-	_ = onAllProcessors(ctx, t.runsAtOnce(faultcost.RealWorkers, inYear), runs, func(r faultcost.Playable) error {
+	_ = onAllProcessors(ctx, t.runsAtOnce(faultcost.RealWorkers), runs, func(r faultcost.Playable) error {
 		r.Play() // a failed run takes only the year of its own lock
 		return nil
 	})
@@ -144,7 +143,7 @@ func (p *Plan) builtInLike(x *yearLock) (*faultcost.Lab, error) {
 
 // timeOf returns how long some runs take side by side.
 func (p *Plan) timeOf(runs []faultcost.Playable) time.Duration {
-	return p.sideBySide(lists.Map(runs, faultcost.Playable.Takes), faultcost.RealWorkers, inYear)
+	return p.sideBySide(lists.Map(runs, faultcost.Playable.Takes), p.runsAtOnce(faultcost.RealWorkers), faultcost.RealWorkers)
 }
 
 func (x *yearLock) needsServers() bool {

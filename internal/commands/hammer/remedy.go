@@ -3,8 +3,8 @@ package hammer
 import (
 	"cmp"
 	"context"
-	"errors"
-	"slices"
+	"os"
+	"path/filepath"
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/tally"
@@ -120,24 +120,27 @@ func (m *scripted) planRemedy(l *lock, counted *tally.Lock, k *catalogue.Fault) 
 	if err != nil {
 		return x, err
 	}
-	x.job = &job{lock: changed}
+	x.job = &job{lock: changed, isRemedy: true}
 	x.job.assign(s, 1)
 	return x, nil
 }
 
-// runRemedies runs all trials at once. If a version of a client lacks its setting, each trial gets a run of its own.
+// runRemedies runs all trials at once.
 func runRemedies(ctx context.Context, batch runner.Batch, all []remedyTrial) error {
 	jobs := lists.Map(all, func(x remedyTrial) *job { return x.job })
 	if jobs == nil {
 		return nil
 	}
-	switch err := runAndCheck(ctx, batch, jobs); {
-	case errors.Is(err, runner.ErrCommand):
-		return runEachRemedy(ctx, batch, all)
-	case err != nil:
+	if err := runAndCheck(ctx, batch, jobs); err != nil {
 		return err
 	}
 	for _, x := range all {
+		if x.job.isRefused {
+			if err := os.RemoveAll(filepath.Join(batch.Dir, x.job.key.Path())); err != nil {
+				return err
+			}
+			continue
+		}
 		if err := x.job.count(); err != nil {
 			return err
 		}
@@ -146,19 +149,6 @@ func runRemedies(ctx context.Context, batch runner.Batch, all []remedyTrial) err
 		}
 		x.Untested = x.With == nil
 		if err := x.job.savePage(batch.Dir); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func runEachRemedy(ctx context.Context, batch runner.Batch, all []remedyTrial) error {
-	if len(all) == 1 { // its client lacks the setting
-		return nil
-	}
-	for x := range slices.Chunk(all, 1) {
-		x[0].job.assign(x[0].job.scenario, 2) // the first run may have left its folder
-		if err := runRemedies(ctx, batch, x); err != nil {
 			return err
 		}
 	}

@@ -20,8 +20,8 @@ type round struct {
 	// drawn has the faults of one lock, if the round isRandom.
 	drawn    []faults.Spec
 	isRandom bool
-	// repeats is set if each kind of fault has had a round before this one.
-	repeats bool
+	// cycle counts the earlier passes through all kinds of fault.
+	cycle int
 	// isForFailovers is set if the round exists so that a failover meets new servers. Other locks need only one guard in it.
 	isForFailovers bool
 	// hasFewWorkers is set if another run of the lock has the whole crowd. A crowd changes the outages, and a guard does not.
@@ -46,13 +46,12 @@ func (r round) isOnFollower() bool { return len(r.faults) > 0 && r.faults[0].OnF
 
 func (r round) movesAddress() bool { return r.alone() != nil && r.alone().Moves }
 
-// after returns a round with the faults that come after the trial with this number, except those of one kind.
-func (r round) after(try int, except *catalogue.Fault) round {
+// only returns a round with the faults at some indexes. Each keeps the time that follows it.
+func (r round) only(keeps func(int) bool) round {
 	rest := round{number: r.number, hasFewWorkers: r.hasFewWorkers}
 	start := r.faults[0].At
-	for i := try; i < len(r.faults); i++ {
-		f := r.faults[i]
-		if f.Kind == except {
+	for i, f := range r.faults {
+		if !keeps(i) {
 			continue
 		}
 		f.At = start
@@ -85,14 +84,6 @@ func (p *Plan) timesIn(k *catalogue.Fault) plan.Times {
 	return t
 }
 
-// longest returns the planned time of the longest of some jobs.
-func (p *Plan) longest(jobs []*job) (length time.Duration) {
-	for _, j := range jobs {
-		length = max(length, p.lasts(j.round))
-	}
-	return length
-}
-
 // lasts returns the planned time of a round.
 func (p *Plan) lasts(r round) time.Duration {
 	end := r.length
@@ -105,19 +96,24 @@ func (p *Plan) lasts(r round) time.Duration {
 	return end
 }
 
-// waves returns how many groups of runs must follow each other. Remote servers may have room for only one run at a time.
-func (p *Plan) waves(batch runner.Batch, jobs []*job) (n int) {
-	for ; len(jobs) > 0; n++ {
-		jobs = jobs[p.fitAtOnce(batch, jobs[:min(len(jobs), batch.Jobs)]):]
+// lengthOf returns the expected time of some jobs. Remote servers may have room for only one run at a time.
+func (p *Plan) lengthOf(batch runner.Batch, jobs []*job) time.Duration {
+	return p.sideBySide(lists.Map(jobs, p.takes), p.fitAtOnce(batch, jobs[:min(len(jobs), batch.Jobs)]), p.settings.Workers)
+}
+
+// takes returns the expected time of a job, without the start of its servers.
+func (p *Plan) takes(j *job) time.Duration {
+	if p.isSideBySide() {
+		return p.lasts(j.round) + queuesOfATrial*queueOf(p.settings)
 	}
-	return n
+	return p.lasts(j.round)
 }
 
 // fitAtOnce returns how many of the first jobs find servers at the same time. It is at least 1.
 func (p *Plan) fitAtOnce(batch runner.Batch, jobs []*job) int {
 	world, isLimited := batch.World.(runner.Reserver)
 	if !isLimited {
-		return len(jobs)
+		return max(1, len(jobs))
 	}
 	withoutWaiting, cancel := context.WithCancel(context.Background())
 	cancel()

@@ -93,7 +93,7 @@ func (m *scripted) cycles() (n int, length time.Duration) {
 // isOver reports whether the time of a call is up before a round. Rounds of single faults share the machine, and last until
 // their workers are back, so only the clock can tell.
 func (m *scripted) isOver(r round, worked time.Duration) bool {
-	return r.repeats && m.world != scenario.Simulation && worked >= m.settings.For
+	return r.cycle > 0 && m.world != scenario.Simulation && worked >= m.settings.For
 }
 
 // stream returns the faults that share their rounds. They come more often than --every if a named one would not fit.
@@ -117,7 +117,7 @@ func (m *scripted) rounds(yield func(round) bool) {
 		cycle = append(cycle, m.onFollower(i)...)
 		for _, r := range append(cycle, m.singleRounds(i, number+len(cycle))...) {
 			number++
-			r.number, r.repeats = number, i > 0
+			r.number, r.cycle = number, i
 			if !yield(r) {
 				return
 			}

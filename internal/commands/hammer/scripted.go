@@ -168,7 +168,7 @@ func (m *scripted) fitRounds(spacing time.Duration) {
 	m.settings.Spacing = spacing
 	var longest time.Duration
 	for r := range m.rounds {
-		if r.repeats {
+		if r.cycle > 0 {
 			break
 		}
 		longest = max(longest, m.lasts(r))
@@ -209,25 +209,19 @@ func (m *scripted) roundLength() time.Duration {
 }
 
 func (m *scripted) duration(batch runner.Batch) (sum time.Duration) {
-	if m.isSideBySide() {
-		_, sum = m.allJobs()
-		return sum
-	}
-	for jobs := range m.together(batch, (*job).isOptional) {
+	for jobs := range m.together(batch) {
 		if m.isOver(jobs[0].round, sum) {
 			break
 		}
-		sum += time.Duration(m.waves(batch, jobs)) * (usualStart + m.longest(jobs))
+		if jobs = slices.DeleteFunc(jobs, m.isOptional); len(jobs) > 0 {
+			sum += m.lengthOf(batch, jobs)
+		}
 	}
 	return sum
 }
 
 func (m *scripted) play(ctx context.Context, t *test) error {
-	play := m.playInTurn
-	if m.isSideBySide() {
-		play = m.playSideBySide
-	}
-	if err := play(ctx, t); err != nil {
+	if err := m.playCycles(ctx, t); err != nil {
 		return err
 	}
 	if err := m.repeatAfterBadLuck(ctx, t); err != nil {
@@ -239,115 +233,60 @@ func (m *scripted) play(ctx context.Context, t *test) error {
 	return m.playControls(ctx, t)
 }
 
-// playInTurn gives the same faults to each lock, with each guard. A run that gets stuck leaves its later faults to a
-// further run on new servers.
-func (m *scripted) playInTurn(ctx context.Context, t *test) error {
+// playCycles gives the same faults to each lock, with each guard.
+func (m *scripted) playCycles(ctx context.Context, t *test) error {
 	began := time.Now()
 	knowsOutage := func(j *job) bool { // a stretched trial has already shown what the kind does to the work
-		return j.isOptional() && len(t.counted(j.lock).Cell(j.round.alone()).Where(isStretched).Where(tally.Trial.ShowsWork)) > 0
+		return len(t.counted(j.lock).Cell(j.round.alone()).Where(isStretched).Where(tally.Trial.ShowsWork)) > 0
 	}
-	for jobs := range m.together(t.batch, knowsOutage) {
+	for jobs := range m.together(t.batch) {
 		if m.isOver(jobs[0].round, time.Since(began)) || ctx.Err() != nil {
 			break
 		}
-		for ; len(jobs) > 0 && ctx.Err() == nil; jobs = leftOver(jobs) {
-			if err := t.playRound(ctx, jobs); err != nil {
-				return err
-			}
+		optional := lists.Where(jobs, m.isOptional)
+		if err := t.playToTheEnd(ctx, slices.DeleteFunc(jobs, m.isOptional)); err != nil {
+			return err
+		}
+		if err := t.playToTheEnd(ctx, slices.DeleteFunc(optional, knowsOutage)); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// fitTogether allows fewer runs of a lock whose workers ask several servers in each attempt.
-func (m *scripted) fitTogether(batch runner.Batch, jobs []*job) bool {
-	voting := lists.Where(jobs, func(j *job) bool { return j.lock.target().HasVotes })
-	return len(jobs) <= batch.Jobs && len(voting) <= 2*m.machine.processors
-}
-
-// together yields the jobs that run at the same time. On real servers, short rounds of single faults share the machine.
-func (m *scripted) together(batch runner.Batch, isNeedless func(*job) bool) iter.Seq[[]*job] {
+// together yields the jobs that share the machine, the longest first. A simulation has one round at a time. Real servers
+// mostly wait, so they have a whole cycle, or several cycles if no round fills a part of --for.
+func (m *scripted) together(batch runner.Batch) iter.Seq[[]*job] {
+	joins := func(all []*job, r round) bool {
+		if batch.IsSimulated() && !m.isSideBySide() {
+			return false
+		}
+		return all[len(all)-1].round.cycle == r.cycle || !m.hasSharedRounds() && len(all) < m.machine.processors*runsOfShortCycles
+	}
+	longestFirst := func(all []*job) []*job {
+		slices.SortStableFunc(all, func(a, b *job) int { return int((m.lasts(b.round) - m.lasts(a.round)).Seconds()) })
+		return all
+	}
 	return func(yield func([]*job) bool) {
 		var all []*job
 		for r := range m.rounds {
-			jobs := slices.DeleteFunc(m.jobsOf(r), isNeedless)
-			if len(jobs) == 0 {
-				continue
-			}
-			joins := len(all) > 0 && !batch.IsSimulated() && m.fitTogether(batch, slices.Concat(all, jobs)) && all[0].mayJoin(jobs[0])
-			if len(all) > 0 && !joins {
-				if !yield(all) {
+			if len(all) > 0 && !joins(all, r) {
+				if !yield(longestFirst(all)) {
 					return
 				}
-				all, jobs = nil, slices.DeleteFunc(jobs, isNeedless)
+				all = nil
 			}
-			all = append(all, jobs...)
+			for range max(1, m.settings.SideBySide) {
+				all = append(all, m.jobsOf(r)...)
+			}
 		}
 		if len(all) > 0 {
-			yield(all)
+			yield(longestFirst(all))
 		}
 	}
 }
+
+// runsOfShortCycles is the number of runs for each processor after which a test looks at the clock.
+const runsOfShortCycles = 3
 
 func isStretched(t tally.Trial) bool { return t.Hold == trial.Stretched }
-
-// leftOver returns jobs for the faults that stuck runs have not reached. A kind that has left the lock itself stuck
-// has shown enough.
-func leftOver(ended []*job) (jobs []*job) {
-	for _, j := range ended {
-		if j.counts == nil || j.counts.LastTrial.Number == 0 || j.counts.Stuck == nil && j.counts.LastTrial.Work != trial.Stuck {
-			continue
-		}
-		last := j.counts.LastTrial
-		var shown *catalogue.Fault
-		if !last.StuckFence {
-			shown = plan.Find(last.Kind)
-		}
-		rest := j.round.after(min(last.Number, len(j.round.faults)), shown)
-		if slices.ContainsFunc(rest.faults, func(f plan.Fault) bool { return f.Kind.AppliesTo(j.lock.target()) }) {
-			jobs = append(jobs, &job{lock: j.lock, guard: j.guard, round: rest})
-		}
-	}
-	return jobs
-}
-
-// repeatAfterBadLuck gives a lock further rounds of each kind that chance has left untested.
-func (m *scripted) repeatAfterBadLuck(ctx context.Context, t *test) error {
-	const mostRounds = 8
-	for _, k := range m.kinds {
-		for repeats := range mostRounds {
-			f := plan.DrawAlone(k, m.settings.Seed, t.played, m.times)
-			r := m.divided(round{faults: []plan.Fault{f}})[0]
-			if k.Alone {
-				r = m.roundOf(k, t.played)
-			}
-			jobs := slices.DeleteFunc(m.jobsOf(r), func(j *job) bool {
-				return !m.hadBadLuck(k, t.counted(j.lock).Cell(k)) && !lacksBareMajority(k, t.counted(j.lock).Cell(k), repeats)
-			})
-			if len(jobs) == 0 || ctx.Err() != nil {
-				break
-			}
-			if err := t.playRound(ctx, jobs); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// lacksBareMajority reports whether the other trials of a combination may hide that none has cut a minority off in time.
-func lacksBareMajority(k *catalogue.Fault, trials tally.Cell, repeats int) bool {
-	missed := trials.Where(func(t tally.Trial) bool { return t.Reason == trial.NotBare })
-	return k.Combines != nil && missed.N() > repeats && trials.Worst() != trial.Broke
-}
-
-// hadBadLuck reports whether a cell is untested for a reason that another trial may not have. Its holder had more than a
-// bare majority or came too late for the old master, or all other workers were still at work that had outlasted their lease.
-// In a combination, one fault may also have kept a competing worker away until the hold had ended.
-func (m *scripted) hadBadLuck(k *catalogue.Fault, trials tally.Cell) bool {
-	missed := trials.Where(func(t tally.Trial) bool {
-		cameTooLate := t.Reason == trial.MissedMoment || t.Reason == trial.HoldEnded && k.Combines != nil
-		return t.Reason == trial.NotBare || cameTooLate || t.Reason == trial.NoRival && m.settings.MostWork > m.settings.TTL
-	})
-	return len(missed) > 0 && trials.Worst() == trial.Untested
-}

@@ -1,14 +1,11 @@
 package hammer
 
 import (
-	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/scenario"
-	"lockchaos/internal/text/lists"
 )
 
 // This file saves the hours that a long lease would take on real servers. Each try gets servers of its own, and all
@@ -50,30 +47,6 @@ func (m *scripted) ownRounds(whole round) []round {
 	return all
 }
 
-// allJobs returns the jobs of all rounds, the longest first, and how long they take together.
-func (m *scripted) allJobs() (jobs []*job, length time.Duration) {
-	for r := range m.rounds {
-		for range m.settings.SideBySide {
-			jobs = append(jobs, m.jobsOf(r)...)
-		}
-	}
-	slices.SortStableFunc(jobs, func(a, b *job) int { return int((m.lasts(b.round) - m.lasts(a.round)).Seconds()) })
-	lengths := lists.Map(jobs, func(j *job) time.Duration { return m.lasts(j.round) + queuesOfATrial*queueOf(m.settings) })
-	return jobs, m.sideBySide(lengths, m.settings.Workers, inTable)
-}
-
-func (m *scripted) playSideBySide(ctx context.Context, t *test) error {
-	jobs, length := m.allJobs()
-	t.played++
-	if err := t.assign(jobs); err != nil {
-		return err
-	}
-	batch := t.batch
-	batch.Jobs, batch.Gate = m.runsAtOnce(m.settings.Workers, inTable), m.gate()
-	t.meter.expectLater(m.expectedYear() + m.expectedSearch(t.batch))
-	t.meter.followWait(fmt.Sprintf("Running %d trials in parallel.", len(jobs)), length)
-	return t.runAndCount(ctx, batch, jobs)
-}
 func (p *Plan) isSideBySide() bool { return p.settings.SideBySide > 0 }
 
 // firstGuard returns the guard whose runs get every fault. It protects nothing, if the lock has such a guard.

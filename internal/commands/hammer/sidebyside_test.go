@@ -20,7 +20,8 @@ func TestALongLeaseTakesMinutesOnRealServers(t *testing.T) {
 	o.World.Value, o.TTL, o.Work.Value, o.Workers.Value, o.Keys = scenario.Local, given(30*time.Second), "300ms", 40, given(10_000)
 	c := planned(t, o)
 	c.machine = capacity{processors: 2, bytes: 16 << 30}
-	jobs, length := c.scripted().allJobs()
+	batch, _ := c.Batch()
+	jobs, length := slices.Concat(slices.Collect(c.scripted().together(batch))...), c.mode.duration(batch)
 	if length < time.Minute || length > 6*time.Minute {
 		t.Errorf("%d runs take %s", len(jobs), length)
 	}

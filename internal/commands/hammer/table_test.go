@@ -185,7 +185,8 @@ func TestRunsThatWaitForServersTakeLonger(t *testing.T) {
 	batch, _ := c.Batch()
 	together := c.mode.duration(batch)
 	batch.World = oneAtATime{isTaken: new(bool)}
-	if apart := c.mode.duration(batch); apart != 9*together {
+	round := c.mode.roundLength()
+	if apart := c.mode.duration(batch); together < round || together > 3*round/2 || apart < 9*round || apart > 9*together {
 		t.Errorf("nine runs take %s at once, and %s one after the other", together, apart)
 	}
 }

@@ -21,6 +21,8 @@ type tail struct {
 	begun []byte // a line that is not complete yet
 
 	job    *job
+	row    int           // its index in the result
+	length time.Duration // as planned
 	opened time.Time
 
 	answer.Glimpse
@@ -83,10 +85,11 @@ func (t *tail) begin(f history.FaultStep) {
 }
 
 // position returns how much of its planned time the run has behind it. It stands still while the next fault is overdue.
-func (t *tail) position(length time.Duration) time.Duration {
+func (t *tail) position() time.Duration {
 	if t.file == nil {
 		return 0
 	}
+	length := t.length
 	for _, f := range t.job.round.faults[min(t.try, len(t.job.round.faults)):] {
 		if f.Kind.AppliesTo(t.job.lock.target()) {
 			length = f.At

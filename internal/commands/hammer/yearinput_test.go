@@ -58,7 +58,8 @@ func TestATableOnRealServersDoesNotGrowWithTheJobs(t *testing.T) {
 		if s := c.settings; s.TTL != x.inTable || s.MostWork != x.workInTable || s.Workers != x.workers || c.year.Workers != o.Workers.Value {
 			t.Errorf("%+v: the table has %s, %s and %d workers, the estimate %d", x, s.TTL, s.MostWork, s.Workers, c.year.Workers)
 		}
-		if _, length := c.scripted().allJobs(); length < 3*queueOf(c.settings) {
+		batch, _ := c.Batch()
+		if length := c.mode.duration(batch); length < 3*queueOf(c.settings) {
 			t.Errorf("%+v: the announced %s leave no time for the jobs around a fault", x, length)
 		}
 	}

@@ -10,7 +10,6 @@ import (
 
 	"lockchaos/checker"
 	"lockchaos/checker/facts"
-	"lockchaos/checker/outage"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/history"
@@ -191,7 +190,7 @@ func (c *cell) add(dir string, x trial.Trial, v *checker.Verdict, r *facts.Run) 
 	for _, f := range v.Findings {
 		if f.ID == checker.Orphan && f.More == 0 && isIn(f.At) {
 			c.leftover = evidence(f.Words)
-			if f.Lasted > r.History.Header.TTL+outage.Grace {
+			if f.Lasted > r.History.Header.TTL+tolerance.Grace {
 				c.longLeftover = c.leftover
 			}
 		}

@@ -62,7 +62,7 @@ func newLab(t *testing.T) *lab {
 	must(t, err)
 	t.Cleanup(func() { _ = machine.Close() })
 	l := &lab{installer: newInstaller(dir), ctx: t.Context(), places: make(chan struct{}, atOnce)}
-	l.batch = runner.Batch{World: runner.WorldOf(machine.Up), WorldName: scenario.Local, Dir: dir, Gate: make(runner.Gate, max(1, runtime.NumCPU()/2))}
+	l.batch = runner.Batch{World: runner.WorldOf(machine.Up), WorldName: scenario.Local, Dir: dir, Throttle: runner.NewThrottle(runtime.NumCPU()/2, atOnce)}
 	return l
 }
 
@@ -133,7 +133,7 @@ func playHammer(ctx context.Context, in runner.Batch, _ client, lock string, onl
 		return err
 	}
 	batch, _ := plan.Batch()
-	batch.World, batch.Dir, batch.Gate, batch.Jobs = in.World, in.Dir, in.Gate, 1
+	batch.World, batch.Dir, batch.Throttle, batch.Jobs = in.World, in.Dir, in.Throttle, 1
 	_, err = plan.Run(ctx, batch, io.Discard, 0)
 	return err
 }

@@ -136,7 +136,7 @@ type Check struct {
 	Tested string `json:"-"`
 	// Brief names a failure in a few words, for its Cell.
 	Brief string `json:"-"`
-	// Disturbed is set for a Known check that a busy machine may have caused.
+	// Disturbed is set for a Known check that only disturbed trials show.
 	Disturbed bool `json:"-"`
 	// For a bug that a hammer has found, Seen of the lock's Runs had it. Explore is the command that searches for its fix.
 	Seen, Runs int    `json:"-"`
@@ -179,7 +179,7 @@ type Outages struct {
 	Lengths         []time.Duration
 	// Stalled is the most that the recorded stalls of the machine have added to one of them.
 	Stalled time.Duration `json:",omitempty"`
-	// Disturbed is set if a run of the lock was disturbed. A stall may then have cost more than its length, as by a timeout.
+	// Disturbed is set if all their trials were disturbed. A stall may then have cost more than its length, as by a timeout.
 	Disturbed bool `json:",omitempty"`
 }
 

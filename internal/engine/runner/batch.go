@@ -54,12 +54,12 @@ type Batch struct {
 	// EndEarly, when it is closed, ends the work of the hosts on real servers. Unlike after the end of the context,
 	// each run then reads its resource, so its history is complete.
 	EndEarly <-chan struct{}
-	Gate     Gate
+	// Throttle, if set, may keep the runs of a round below Jobs.
+	Throttle *Throttle
 
 	gauge     *gauge                  // nil in the simulation
 	stop      context.CancelCauseFunc // ends the batch
 	exclusive *sync.RWMutex           // a repeated try locks this for writing, so that no other run disturbs the try
-	up, ready *lineup                 // see Run
 }
 
 // Progress receives the progress of a batch. Its methods may be called concurrently.
@@ -187,7 +187,8 @@ func (b Batch) play(ctx context.Context, p plannedRun) (judge func() *results.As
 		return func() *results.Assessment { return b.failed(p, err) }
 	}
 	broken := b.record(ctx, dir, p)
-	if errors.Is(broken, standstill.Err) || errors.Is(broken, ErrCommand) && b.allUse(p.scenario.Lock.Command) {
+	isRefused := errors.Is(broken, ErrCommand) && (p.spares == nil || !p.spares(p.key))
+	if errors.Is(broken, standstill.Err) || isRefused && b.allUse(p.scenario.Lock.Command) {
 		b.stop(broken)
 	}
 	ended := time.Now()
@@ -295,8 +296,7 @@ func (b Batch) record(ctx context.Context, dir string, p plannedRun) (err error)
 	}
 	defer os.Remove(r.Logs) // this removes the directory only if it is empty
 	if b.Around == nil {
-		r.endEarly, r.Gate = b.EndEarly, b.Gate
-		r.up, r.ready = b.up, b.ready
+		r.endEarly, r.Ticket = b.EndEarly, p.ticket
 		return r.Do(ctx, b.World, f)
 	}
 	return r.DoIn(b.Around, b.World, untilDone{ctx, f})

@@ -30,7 +30,7 @@ func TestClockStep(t *testing.T) {
 		}
 		var h history.History
 		rec.Keep(&h)
-		w := newWatch(rec, steppedCluster{"n1": c.there}, time.Second)
+		w := newWatch(rec, steppedCluster{"n1": c.there}, time.Second, nil)
 		w.wallAhead = func() time.Duration { return c.here }
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()

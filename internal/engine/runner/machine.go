@@ -90,6 +90,10 @@ type watch struct {
 	harness      time.Duration // waits that are not recorded yet
 	hosts, nodes map[string]*wait
 
+	ticket   *Ticket
+	late     time.Duration // the waits of the harness since the last report to the ticket
+	reported time.Time
+
 	wallAhead func() time.Duration // how far the wall clock has moved against the monotonic clock
 	ahead     time.Duration        // its last result
 }
@@ -103,10 +107,10 @@ type wait struct {
 // ticksPerRead is the number of ticks between two reads of the waits of the processes.
 const ticksPerRead = 4
 
-func newWatch(rec *history.Recorder, c any, ttl time.Duration) *watch {
+func newWatch(rec *history.Recorder, c any, ttl time.Duration, ticket *Ticket) *watch {
 	return &watch{
 		rec: rec, cluster: c, tick: min(max(ttl/20, time.Millisecond), 50*time.Millisecond), minStall: tolerance.Of(tolerance.Run{TTL: ttl}).LeastStall,
-		hosts: map[string]*wait{}, nodes: map[string]*wait{}, wallAhead: wallClock(),
+		hosts: map[string]*wait{}, nodes: map[string]*wait{}, wallAhead: wallClock(), ticket: ticket, reported: time.Now(),
 	}
 }
 
@@ -143,7 +147,7 @@ func (w *watch) loop(ctx context.Context) error {
 			over = true
 		}
 		if late := time.Since(start) - w.tick; late > 0 {
-			w.harness += late
+			w.harness, w.late = w.harness+late, w.late+late
 		}
 		if w.harness > w.minStall {
 			w.rec.Add(history.Event{Kind: history.Stall, Value: int64(w.harness)})
@@ -172,10 +176,12 @@ func (w *watch) check() error {
 			return err
 		}
 	}
-	err := w.readWaits()
+	ofProcesses, err := w.readWaits()
 	if took := time.Since(start); took > w.tick {
-		w.harness += took
+		w.harness, w.late = w.harness+took, w.late+took
 	}
+	w.ticket.report(w.late+ofProcesses, time.Since(w.reported))
+	w.late, w.reported = 0, time.Now()
 	return err
 }
 
@@ -212,36 +218,40 @@ func canOpenFile() error {
 	return f.Close()
 }
 
-// readWaits reads how long each process has waited so far, and records new stalls.
-func (w *watch) readWaits() error {
+// readWaits reads how long each process has waited so far, and records new stalls. It returns the new waits of the slowest
+// host and the slowest node together.
+func (w *watch) readWaits() (time.Duration, error) {
 	c, ok := w.cluster.(cluster.Scheduling)
 	if !ok {
-		return nil
+		return 0, nil
 	}
 	waits, err := c.Waited()
 	if err != nil {
-		return fmt.Errorf("watch the machine: %w", err)
+		return 0, fmt.Errorf("watch the machine: %w", err)
 	}
+	var ofHost, ofNode time.Duration
 	for name, d := range waits.Hosts {
-		w.note(w.hosts, name, d, history.Event{Kind: history.Stall, Host: name})
+		ofHost = max(ofHost, w.note(w.hosts, name, d, history.Event{Kind: history.Stall, Host: name}))
 	}
 	for name, d := range waits.Nodes {
-		w.note(w.nodes, name, d, history.Event{Kind: history.Stall, Node: name})
+		ofNode = max(ofNode, w.note(w.nodes, name, d, history.Event{Kind: history.Stall, Node: name}))
 	}
-	return nil
+	return ofHost + ofNode, nil
 }
 
-// note adds the stall event e if a process has waited long enough since its last stall event.
-func (w *watch) note(of map[string]*wait, name string, d time.Duration, e history.Event) {
+// note adds the stall event e if a process has waited long enough since its last stall event. It returns the wait since the
+// last read.
+func (w *watch) note(of map[string]*wait, name string, d time.Duration, e history.Event) (waited time.Duration) {
 	p := of[name]
 	if p == nil || d < p.seen { // this is a new process
 		of[name] = &wait{d, d}
-		return
+		return 0
 	}
-	p.seen = d
+	waited, p.seen = d-p.seen, d
 	if d-p.recorded > w.minStall {
 		e.Value = int64(d - p.recorded)
 		w.rec.Add(e)
 		p.recorded = d
 	}
+	return waited
 }

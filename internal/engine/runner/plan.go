@@ -18,6 +18,8 @@ type plannedRun struct {
 	canary   bool
 	stretch  int  // see results.Manifest
 	inRound  bool // the caller of RunRounds decides on the stretch and on further tries
+	ticket   *Ticket
+	spares   func(results.Key) bool // see Round.Spares
 }
 
 // ErrNothing means that there is no run to do.

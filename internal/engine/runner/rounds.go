@@ -1,8 +1,10 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -15,11 +17,10 @@ type Round struct {
 	// Keys name runs of the batch. A key with a later try replaces the earlier one.
 	Keys []results.Key
 	Jobs int
-	// Admit, if set, is called before each run starts, one call at a time. It may wait. underWay counts the others.
-	Admit func(ctx context.Context, underWay func() int)
-	// Together keeps the runs from disturbing each other: each run waits until the other starting runs are ready, and
-	// none is judged before the last one has ended.
-	Together bool
+	// Throttle, if set, replaces that of the batch.
+	Throttle *Throttle
+	// Spares, if set, hears of each run that has ended with ErrCommand. It reports whether the others may go on.
+	Spares func(results.Key) bool
 }
 
 // RunRounds is like Run for a caller whose later runs depend on earlier results. It runs the canary, and
@@ -92,45 +93,49 @@ func runsOf(plan []plannedRun, keys []results.Key) []plannedRun {
 	return runs
 }
 
-// round returns the tries that ended before ctx did.
+// round returns the tries that ended before ctx did. Its runs start in their order. After the end of the work, no further
+// one starts.
 func (b Batch) round(ctx context.Context, runs []plannedRun, r Round) []*results.Assessment {
+	admitting, stop := context.WithCancel(ctx)
+	defer stop()
+	go func() {
+		select {
+		case <-b.EndEarly:
+			stop()
+		case <-admitting.Done():
+		}
+	}()
 	out := make([]*results.Assessment, len(runs))
-	slots := make(chan struct{}, max(1, r.Jobs))
-	var playing, judging sync.WaitGroup
-	played := make(chan struct{})
-	if r.Together {
-		b.up, b.ready = new(lineup), new(lineup)
+	throttle := cmp.Or(r.Throttle, b.Throttle)
+	slots, judges := make(chan struct{}, max(1, r.Jobs)), make(chan struct{}, max(1, r.Jobs))
+	if throttle != nil { // the links of the other runs need a thread of this process
+		judges = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))
 	}
+	var all sync.WaitGroup
 	for i, p := range runs {
 		slots <- struct{}{}
-		if r.Admit != nil {
-			r.Admit(ctx, func() int { return len(slots) - 1 })
-		}
-		if ctx.Err() != nil {
+		p.ticket, p.spares = throttle.Admit(admitting), r.Spares
+		if admitting.Err() != nil {
+			p.ticket.Leave()
 			break
 		}
 		b.Progress.Started(p.key.First())
-		playing.Add(1)
-		judging.Go(func() {
+		all.Go(func() {
+			defer func() { <-slots }()
 			start := time.Now()
 			judge := b.play(ctx, p)
-			playing.Done()
-			if r.Together {
-				<-slots
-				<-played
-			} else {
-				defer func() { <-slots }()
-			}
-			if out[i] = judge(); out[i] == nil {
+			p.ticket.Leave()
+			judges <- struct{}{}
+			out[i] = judge()
+			<-judges
+			if out[i] == nil {
 				b.Progress.Dropped(p.key.First())
 				return
 			}
 			b.Progress.Finished(out[i], time.Since(start))
 		})
 	}
-	playing.Wait()
-	close(played)
-	judging.Wait()
+	all.Wait()
 	return slices.DeleteFunc(out, func(a *results.Assessment) bool { return a == nil })
 }
 

@@ -82,7 +82,8 @@ type Run struct {
 	Logs string
 	// Keep, if set, receives the history as it is written.
 	Keep *history.History
-	Gate Gate
+	// Ticket, if set, hears of the start of the run and of its stalls.
+	Ticket *Ticket
 	// Pilot, if set, replaces the rounds of the scenario.
 	Pilot Pilot
 
@@ -91,8 +92,6 @@ type Run struct {
 	draft *draft // nil if the history is written at once
 
 	endEarly <-chan struct{} // see Batch.EndEarly
-	// The runs of a round wait for each other when their servers are up, and again when their hosts are ready.
-	up, ready *lineup
 }
 
 // Time limits that a scenario does not set.
@@ -112,10 +111,6 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 		defer free()
 		w = own
 	}
-	isUp := r.up.join()
-	defer isUp()
-	leave := r.Gate.enter(ctx)
-	defer leave()
 	upCtx, cancel := context.WithTimeoutCause(ctx, upLimit, fmt.Errorf("the servers did not start within %s", upLimit))
 	defer cancel()
 	c, err := w.Up(upCtx, spec)
@@ -128,8 +123,6 @@ func (r Run) do(ctx context.Context, w World, out io.Writer) error {
 		return err
 	}
 	defer done()
-	leave()
-	isUp()
 	rec, err := r.recorder(out, c)
 	if err != nil {
 		return err
@@ -255,18 +248,13 @@ func (l *activeRun) run(ctx context.Context) error {
 	l.cluster.OnSwitch(func(sentinel, master string) {
 		l.rec.Add(history.Event{Kind: history.Master, Node: master, Text: sentinel})
 	})
-	isReady := l.ready.join()
-	defer isReady()
 	if err := l.cluster.Record(ctx, l.rec); err != nil {
 		return fmt.Errorf("record the changes of the lock at its servers: %w", err)
 	}
-	leave := l.Gate.enter(ctx)
-	err = l.startHosts(ctx)
-	leave()
-	if err != nil {
+	if err := l.startHosts(ctx); err != nil {
 		return err
 	}
-	isReady()
+	l.Ticket.start()
 	err = errors.Join(l.work(ctx), context.Cause(ctx), l.rec.Err())
 	if err == nil {
 		err = l.recordResource(ctx)
@@ -318,7 +306,7 @@ func (l *activeRun) work(ctx context.Context) error {
 		watched <- nil
 	} else {
 		go func() {
-			err := newWatch(l.rec, l.cluster, l.Scenario.Lock.TTL.D()).run(ctx)
+			err := newWatch(l.rec, l.cluster, l.Scenario.Lock.TTL.D(), l.Ticket).run(ctx)
 			if err != nil {
 				cancel()
 			}

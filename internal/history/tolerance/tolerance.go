@@ -15,10 +15,41 @@ const (
 	LeastWait     = 2                      // in TTLs: a client may round a shorter wait down to 0 s
 	Patience      = 2                      // a waiter must wait for at least its time divided by this
 	Starved       = 2                      // stalls explain a failed operation if they took its time divided by this
+	TimedOut      = 10                     // stalls can make each call of a period time out if they took its time divided by this
 	LeasePerWait  = 3 * 3 * 2              // harness, host and node may each wait 3 times the median, and together for half a lease
 	WaitSlack     = 4                      // a waiter that counts its tries may be late by its time divided by this
 	ClockToken    = 1e9                    // a token from here on comes from a clock: the time since 1970 is greater in each unit
 	MaxStretch    = 10                     // the greatest factor by which a busy machine makes a scenario longer
+)
+
+// These limits tell an outage from the usual waiting for a lock.
+const (
+	Grace        = time.Second            // a job may take this long beyond its work
+	Prompt       = 500 * time.Millisecond // a call that neither hangs nor waits for the lock takes at most this long
+	RoundTrip    = 125 * time.Millisecond // a request to healthy servers takes at most this long, even over a slow link
+	LongestSleep = 2 * time.Second        // a client may sleep this long inside an acquire, although the lock is free
+	Retrying     = time.Second            // a longer acquire has been refused, and the library has tried again
+	LeastAbsence = 100 * time.Millisecond // a slow call counts from this length on if we have moved the address
+	Margin       = 10                     // a client may leave its lease divided by this unused
+	FairTurns    = 10                     // a call hangs if each worker could have had the lock this many times meanwhile
+	MostTurns    = 3                      // after more jobs of other workers, a late job has only been queueing
+	StuckLeases  = 12                     // a run waits for this many leases before it is given up
+	MayBeStarved = 4                      // a wait for a free lock is suspicious if it is this many times the longest that ended
+	SureStarved  = 10                     // and chance no longer explains it at this factor
+)
+
+// These limits are the least evidence for a cause or a bug.
+const (
+	LongWait       = time.Second           // no call on a healthy connection takes this long
+	FairChance     = 2 * time.Second       // a client gets this long to find a new master
+	LongestRedial  = 8 * time.Second       // a usual client waits less between two dials
+	Announcement   = 3 * time.Second       // a new master may work this long before a Sentinel names it
+	LeastBackoff   = time.Second           // TCP retransmits a dial after this time
+	LongestBackoff = 2 * time.Minute       // and never waits longer than this between two retransmissions
+	SureAfter      = 2 * time.Second       // at least one whole probe of a user's Redis falls into this time
+	Instant        = 50 * time.Millisecond // two leaders may overlap by this, because of the order in which they tell their roles
+	LeastMoved     = 10                    // this many redirected acquires show that a lock is out of reach
+	Recurs         = 3                     // this many excused findings of one name in a run are a doubtful bug
 )
 
 // Run holds what the limits depend on. Poll is the pause that a waiter has announced.
@@ -35,6 +66,9 @@ type Limits struct {
 	LateAnswer time.Duration // The same, counted from the return of the call: it may be old when it is recorded
 	Resumed    time.Duration // The same, counted from the moment when a paused worker resumes: its time is known well
 	Busy       time.Duration // How long a busy machine may delay the processes before the run becomes inconclusive: with more, a correct holder may outlive its lease
+	Rivals     time.Duration // How long a busy machine may delay the processes during the lease that a trial tests: the competing workers have half a lease to ask
+	Lapse      time.Duration // How long a busy machine may delay the processes during a lease whose renewal is missing (false-lease): a library may renew just before the end
+	Handover   time.Duration // How long a free lock may usually wait for the next worker in a trial: a later one would miss a lost lock
 	StallLag   time.Duration // How long chaos may need to notice that a process was waiting for a processor
 	LeastStall time.Duration // How long a process may wait for a processor before chaos records the wait
 
@@ -63,7 +97,7 @@ type Limits struct {
 func Of(r Run) Limits {
 	ttl, poll := r.TTL, r.Poll
 	t := Limits{
-		Lease: ttl / 10, LateAnswer: ttl / 6, Resumed: ttl / 50, Busy: ttl / 2, StallLag: ttl / 4, LeastStall: ttl / 100,
+		Lease: ttl / 10, LateAnswer: ttl / 6, Resumed: ttl / 50, Busy: ttl / 2, Rivals: ttl / 3, Lapse: ttl / 20, Handover: ttl / 2, StallLag: ttl / 4, LeastStall: ttl / 100,
 		Delay: ttl / 10, Expiry: ttl / 10, ShortLease: ttl * 3 / 5, Renewal: ttl / 2, Retry: ttl / 2, LongLease: ttl*3/2 + Rounding,
 		Wedge: 2 * ttl, Lockout: 3 * ttl, Reconnect: 2 * time.Second, Wakeup: ttl/2 + poll, Recheck: ttl*3/2 + poll,
 		Fresh: ttl / 4, CleanUp: ttl / 3, DeadLease: 2 * ttl, Overstay: ttl/2 + poll,

@@ -24,10 +24,7 @@ type Gate struct {
 	share func() float64 // the part of the processors that this process can get
 	// others returns the time that other programs have worked so far, for each processor.
 	others func() time.Duration
-	// late is the recent delay of this process. The traffic of all runs passes through its few threads.
-	// So the process can be overloaded while processors are free.
-	late  time.Duration
-	tired time.Time // a wait has failed, so nobody waits before this time
+	tired  time.Time // a wait has failed, so nobody waits before this time
 }
 
 // NewGate returns a Gate for this machine.
@@ -56,33 +53,20 @@ func (g *Gate) await(ctx context.Context, calm func() bool) bool {
 	return true
 }
 
-// Admit waits until the processors have room for another run. Starting one costs more than running it. If they
-// have none for long, it waits only while enough other runs are under way.
-func (g *Gate) Admit(ctx context.Context, enough func() bool) {
-	room := func() bool {
-		start := time.Now()
-		_ = concurrent.Sleep(ctx, 2*look) // await notices the end of ctx
-		g.late += (time.Since(start) - 2*look - g.late) / 4
-		return g.crowd() <= crowded && g.late <= look/2
-	}
-	for !g.await(ctx, room) && enough() && ctx.Err() == nil {
-	}
-}
-
-// IsCalm reports whether the processors are free now.
-func (g *Gate) IsCalm() bool { return g.crowd() <= crowded && g.share() >= leastShare }
+// isCalm reports whether the processors are free now.
+func (g *Gate) isCalm() bool { return g.crowd() <= crowded && g.share() >= leastShare }
 
 // Undisturbed calls measure if the machine is calm, and reports whether it stayed so. measure must end the
 // processes that it starts.
 func (g *Gate) Undisturbed(ctx context.Context, measure func()) bool {
-	if !g.await(ctx, g.IsCalm) {
+	if !g.await(ctx, g.isCalm) {
 		return false
 	}
 	start, before := time.Now(), g.others()
 	measure()
 	used, took := g.others()-before, time.Since(start)
 	alone := float64(used) <= mostOthers*float64(took)
-	return (alone || g.Helped) && g.IsCalm()
+	return (alone || g.Helped) && g.isCalm()
 }
 
 // kernel has the counters of /proc/stat. They are 0 if the system does not tell.

@@ -42,23 +42,3 @@ func TestUndisturbed(t *testing.T) {
 		})
 	}
 }
-
-// The times are virtual.
-func TestAdmit(t *testing.T) {
-	for name, c := range map[string]struct {
-		burst, waits time.Duration
-		enough       bool
-	}{
-		"waits for the end of a burst":       {4 * time.Second, 4 * time.Second, false},
-		"lets a few runs go on":              {time.Minute, longestWait, false},
-		"adds no more to an overrun machine": {time.Minute, time.Minute, true},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			start := time.Now()
-			bursty(0, c.burst).Admit(t.Context(), func() bool { return c.enough })
-			if waited := time.Since(start).Round(time.Second); waited != c.waits {
-				t.Errorf("%s: waited %s", name, waited)
-			}
-		})
-	}
-}

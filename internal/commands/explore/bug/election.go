@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/commands/explore/effect"
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/lists"
 )
 
@@ -117,7 +118,7 @@ func (x campaignFailure) race(host, rival string) (read, write *command) {
 		return nil, nil
 	}
 	read = lastOf(x.commands[:slices.Index(x.commands, write)], func(c *command) bool { return c.Host == host && !c.Writes && !c.Asked })
-	inSameTry := read != nil && write.SentAt-read.RanAt < election.Instant
+	inSameTry := read != nil && write.SentAt-read.RanAt < tolerance.Instant
 	comesBetween := func(c *command) bool { return c.Host == rival && !c.Idle && c.ranAfter(read) }
 	if !inSameTry || !slices.ContainsFunc(x.writes[:write.place], comesBetween) {
 		return nil, nil
@@ -131,7 +132,7 @@ func (x campaignFailure) needlessOverlap() breach {
 		return breach{fact: checksTooEarly, call: string(stepping.Campaign), step: write, words: words}
 	}
 	wasKeptOut := slices.ContainsFunc(x.commands, func(c *command) bool {
-		return c.Host == x.Host.Name && !c.Asked && c.SentAt > x.Other.Elected.T && c.SentAt < x.From.T-election.Instant
+		return c.Host == x.Host.Name && !c.Asked && c.SentAt > x.Other.Elected.T && c.SentAt < x.From.T-tolerance.Instant
 	})
 	if wasKeptOut && !x.hitBy(stepping.Switch) {
 		return breach{fact: losesLease, words: x.Words() + ". " + x.tellLast(x.Other, x.From)}

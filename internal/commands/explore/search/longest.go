@@ -31,7 +31,7 @@ type timing struct {
 
 func timingsOf(job Job, r *stepping.Result, state *election.State) (all [timedStates]timing) {
 	for i, span := range []election.Span{twoLeaders: state.LongestOverlap, noLeader: state.LongestVacancy} {
-		if span.Lasted < election.Instant {
+		if span.Lasted < tolerance.Instant {
 			continue
 		}
 		trigger := bug.Read(r).ElectionTrigger(span.From, span.Lasted, state.Round)

@@ -6,6 +6,7 @@ import (
 	"lockchaos/checker/election"
 	"lockchaos/internal/commands/explore/effect"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // sameJob stands for the commands that a host sends from one place in its code.
@@ -174,7 +175,7 @@ func (b *ballot) noteDisturbed(victim *candidate, k Kind) {
 	if k == "" || k == Switch || k == Cancel || k.Skews() {
 		return
 	}
-	victim.hitAtStart = victim.job() == Campaign && b.elapsed()-victim.startedAt < election.Instant
+	victim.hitAtStart = victim.job() == Campaign && b.elapsed()-victim.startedAt < tolerance.Instant
 	hitsServer := k == Restart || k == Takeover || k == NoScript || k == ClockJump
 	for _, c := range b.candidates {
 		if c == victim || c.Leads() || c.Runs() && hitsServer {

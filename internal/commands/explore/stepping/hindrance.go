@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/checker/election"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // raceTime lets a rival finish one try.
@@ -84,7 +85,7 @@ func (b *ballot) endHindrance() bool {
 	x.victim.hold = nil
 	b.listen(0)
 	x.victim.mayHaveChanged = true
-	b.pass(election.Instant)
+	b.pass(tolerance.Instant)
 	b.exitAfterFailedStop(x.victim)
 	if x.kind == ExpireRequest || x.kind == ExpireReply {
 		b.joinNext()

@@ -6,6 +6,7 @@ import (
 
 	"lockchaos/checker/election"
 	"lockchaos/internal/client/host"
+	"lockchaos/internal/history/tolerance"
 )
 
 // questions has the state of a candidate that tells its role when it is asked.
@@ -31,7 +32,7 @@ func (b *ballot) questionDue(c *candidate) time.Duration {
 	case !c.canBeAsked(), c.question != 0 && c.Elected == nil:
 		return never
 	case c.question != 0:
-		return c.askedAt + election.Instant/2
+		return c.askedAt + tolerance.Instant/2
 	case c.mayHaveChanged:
 		return c.askedAt
 	case len(leaders) > 1 && c.Leads(): // a long overlap needs less precision
@@ -80,7 +81,7 @@ func (b *ballot) hearAnswer(c *candidate, r *host.Reply) {
 // noteSent handles a command as soon as a candidate has sent it.
 func (b *ballot) noteSent(m *command) {
 	c := b.candidates[m.by.index]
-	isQuestion := c.question != 0 && b.elapsed()-c.askedAt < election.Instant
+	isQuestion := c.question != 0 && b.elapsed()-c.askedAt < tolerance.Instant
 	if m.ours {
 		c.activeAt = b.elapsed()
 		c.asksServer = c.asksServer || isQuestion

@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/checker/election"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/tolerance"
 )
 
 // Survey is the situation that measures an election before its search. It is not judged.
@@ -89,7 +90,7 @@ func (b *ballot) troubleWith(follower *candidate) string {
 		return b.whyNoLeader(follower)
 	case follower.dead:
 		return "a follower exits without any fault, so it is no candidate: test it as a lock"
-	case b.state.LongestOverlap.Lasted > election.Instant && b.isNamedAfterMachine(follower):
+	case b.state.LongestOverlap.Lasted > tolerance.Instant && b.isNamedAfterMachine(follower):
 		return "two candidates lead, and both go by the name of this machine: give each the id that the adapter library passes"
 	}
 	return ""
@@ -114,7 +115,7 @@ func (b *ballot) pauses(c *candidate) (all []time.Duration) {
 		if s.Host != c.name || s.Asked {
 			continue
 		}
-		if s.SentAt-last >= election.Instant/2 {
+		if s.SentAt-last >= tolerance.Instant/2 {
 			all = append(all, s.SentAt-last)
 		}
 		last = s.SentAt

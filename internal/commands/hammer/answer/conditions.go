@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"lockchaos/checker/outage"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/commands/hammer/plan"
@@ -195,7 +194,7 @@ func (t table) onLostReleases() (all []string) {
 		var waited []tally.Trials
 		for _, k := range []*catalogue.Fault{catalogue.Crash, catalogue.ServerPause} {
 			x := l.Cell(k).Where(tally.Trial.ShowsWork).WithWork(trial.Back).Sum()
-			isALease := (x.Longest - t.r.Settings.TTL).Abs() < outage.Grace+time.Second+t.r.Settings.MostWork
+			isALease := (x.Longest - t.r.Settings.TTL).Abs() < tolerance.Grace+time.Second+t.r.Settings.MostWork
 			if l.DownAfter > 0 && isALease && x.Unanswered > 0 && x.Longest-x.Unanswered > tolerance.LeastOutage(t.r.Settings.TTL) {
 				waited = append(waited, x)
 			}

@@ -205,12 +205,23 @@ func notes(r *tally.Result) (all []string) {
 	if locks := locksOf(r, tableOf(r).caughtUpByLuck); locks != nil {
 		all = append(all, "With "+plural.List(locks, "and")+", the token counter was reset, and caught up only because it was still low. After longer use, the database could reject every token.")
 	}
-	runs := lists.Sum(r.Rows, func(row *tally.Row) int { return row.Runs })
-	disturbed := lists.Sum(r.Rows, func(row *tally.Row) int { return row.Disturbed })
-	if disturbed > 0 {
-		all = append(all, fmt.Sprintf("This machine was busy in %d of %d runs, so their outages may look too long.", disturbed, runs))
+	return append(all, lists.NonZero(onStalls(r))...)
+}
+
+// onStalls counts the disturbed trials and their repeats, or else the disturbed runs. It returns "" if there are none.
+func onStalls(r *tally.Result) string {
+	if disturbed, all := r.DisturbedTrials(); disturbed.N > 0 {
+		words := fmt.Sprintf("Stalls of this machine, of up to %s, disturbed %d of %d trials.", duration.Seconds(disturbed.Stalled), disturbed.N, all)
+		if r.Repeats > 0 {
+			words += " The test has " + plural.Count(r.Repeats, "repeat") + " of them."
+		}
+		return words
 	}
-	return all
+	runs := lists.Sum(r.Rows, func(row *tally.Row) int { return row.Runs })
+	if disturbed := lists.Sum(r.Rows, func(row *tally.Row) int { return row.Disturbed }); disturbed > 0 {
+		return fmt.Sprintf("This machine was busy in %d of %d runs, so their outages may look too long.", disturbed, runs)
+	}
+	return ""
 }
 
 // onGuardsSideBySide returns the footnote for a test whose guards met only one fault, or nil.

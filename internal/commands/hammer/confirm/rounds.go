@@ -5,7 +5,6 @@ package confirm
 import (
 	"context"
 	"iter"
-	"runtime"
 	"time"
 
 	"lockchaos/internal/commands/hammer/search"
@@ -14,7 +13,6 @@ import (
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
-	"lockchaos/internal/sys/load"
 	"lockchaos/internal/text/lists"
 )
 
@@ -49,22 +47,13 @@ func (t *Rounds) shareWeakGuard() {
 // Run plays all rounds, and returns each try. Before each round, it tells begin the number of its runs, and their
 // expected time.
 func (t *Rounds) Run(ctx context.Context, batch runner.Batch, begin func(runs int, length time.Duration)) ([]*results.Assessment, error) {
-	gate := load.NewGate()
-	fewest := min(batch.Jobs, 2*runtime.NumCPU()) // this many runs go on however busy the machine is
+	throttle := batch.Throttle
 	done, err := batch.RunRounds(ctx, func(done []*results.Assessment) runner.Round {
 		runs, repeats := t.next(done)
-		if repeats && len(runs) > 0 { // they need a calm machine
-			batch.Jobs = max(batch.Jobs*2/3, fewest)
-			if batch.Jobs == fewest && gate.IsCalm() { // so only our own runs can have disturbed each other
-				fewest, batch.Jobs = 1, 1
-			}
+		if repeats {
+			throttle = throttle.Stricter()
 		}
-		round := runner.Round{Keys: ask(runs), Jobs: batch.Jobs}
-		if !batch.IsSimulated() {
-			round.Admit = func(ctx context.Context, underWay func() int) {
-				gate.Admit(ctx, func() bool { return underWay() >= fewest })
-			}
-		}
+		round := runner.Round{Keys: ask(runs), Jobs: batch.Jobs, Throttle: throttle}
 		if len(runs) > 0 {
 			begin(len(runs), length(runs, batch))
 		}

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/checker/outage"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/annual"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/lists"
 )
 
@@ -27,7 +27,7 @@ func (s *sample) meanAndMargin(of func(*outcome) float64) (mean, margin float64)
 //
 // A fault that only delays packets for half of the grace can cause neither.
 func (s *sample) unseen(kind *annual.Fault, length time.Duration, mean float64) (lateJobs, stranded float64) {
-	if kind == annual.Jump || length <= outage.Grace/2 && slices.Contains([]*annual.Fault{annual.Hang, annual.Cut, annual.Split}, kind) {
+	if kind == annual.Jump || length <= tolerance.Grace/2 && slices.Contains([]*annual.Fault{annual.Hang, annual.Cut, annual.Split}, kind) {
 		return 0, 0
 	}
 	l, chance := s.lab, annual.UnseenCount/float64(len(s.tries))
@@ -97,7 +97,7 @@ func (l *Lab) leastDowntime(kind *annual.Fault, length time.Duration) time.Durat
 	if l.Lock.Machines > 1 || kind == annual.Jump {
 		return 0
 	}
-	return max(0, length-outage.Grace)
+	return max(0, length-tolerance.Grace)
 }
 
 // neverFall lets no longer fault cost less than a shorter one. The assumed length has the most trials, so it stays.

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/checker/outage"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file measures a lock that cannot be simulated. Each fault strikes once, on real servers of its own.
@@ -201,15 +201,15 @@ func (r *RealRun) lacksFailover(run *checker.Measurement) bool {
 // without a timeout waits for ever if the server had received its command just before it died.
 func (r *RealRun) hasServersBack(m *checker.Measurement) bool {
 	hasMoved := r.lab.Lock.System.OneAddress && r.fault != annual.Hang // that fault proves that the address leads to a primary
-	return hasMoved || m.IsRepaired || m.LastGrant() > m.Struck+outage.Grace
+	return hasMoved || m.IsRepaired || m.LastGrant() > m.Struck+tolerance.Grace
 }
 
 func (r *RealRun) measure(m *checker.Measurement) error {
 	r.isEndless = m.GivenUp > 0 && r.hasServersBack(m)
 	if r.isEndless {
-		r.saw = m.Saw(m.GivenUp - outage.Grace)
+		r.saw = m.Saw(m.GivenUp - tolerance.Grace)
 	} else if m.GivenUp > 0 {
-		return errors.New("a worker did not come back after the repair: " + m.Saw(m.GivenUp-outage.Grace))
+		return errors.New("a worker did not come back after the repair: " + m.Saw(m.GivenUp-tolerance.Grace))
 	}
 	repair := m.Struck + endOf(r.window().faults) - r.moment.at // the history began before the workers did
 	r.tail, _ = m.Downtime(repair, checker.Forever)

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/checker/outage"
 	"lockchaos/internal/client/locks"
 	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file keeps the runs on real servers short. They measure how soon a client recovers, with a short lease and short
@@ -87,7 +87,7 @@ func (r *renewal) Play() {
 	s := l.Scenario
 	s.Hosts, s.Workload.Work, s.Deadline = 2, scenario.Times{locks.Duration(r.work())}, locks.Duration(r.Takes()+connecting)
 	once := func(int) func(runner.Turn) runner.Next {
-		return func(t runner.Turn) runner.Next { return runner.Next{Wait: outage.Grace / 4, Leaves: t.HasWorked} }
+		return func(t runner.Turn) runner.Next { return runner.Next{Wait: tolerance.Grace / 4, Leaves: t.HasWorked} }
 	}
 	m, err := l.Run(s, l.Seed, once, checker.Load{Workers: s.Hosts})
 	r.err, r.hasNotRun = err, err != nil

@@ -15,6 +15,7 @@ import (
 	"lockchaos/internal/engine/deployment"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
+	"lockchaos/internal/history/tolerance"
 )
 
 // This file runs the window around one fault. It spends its time only where the fault has an effect.
@@ -148,7 +149,7 @@ func (l *Lab) pilot(seed int64, w window) runner.Pilot {
 				tried = t.Now + l.patience(w, began, t)
 				return runner.Next{Wait: tried - t.Now, Key: key}
 			}
-			if onTime++; tried <= w.settled || t.Waited >= outage.Grace {
+			if onTime++; tried <= w.settled || t.Waited >= tolerance.Grace {
 				onTime = 0
 			}
 			rest := time.Duration(min(rng.ExpFloat64()*float64(l.Rest), float64(annual.Length)))

@@ -9,6 +9,7 @@ import (
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/evidence"
 	"lockchaos/internal/engine/catalogue"
+	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/lists"
 )
 
@@ -23,7 +24,7 @@ type Trials struct {
 	Longest    time.Duration   `json:"longest"`
 	Outages    []time.Duration `json:"outages"`
 	Unanswered time.Duration   `json:"unanswered,omitempty"`
-	// Stalled is the longest time for which this machine kept a process waiting in one of their runs.
+	// Stalled is the highest sum of stalls in the time that decided one of them.
 	Stalled time.Duration `json:"stalled,omitempty"`
 	// ShutOut is set if the work was down, and a worker did no job from the strike to the repair.
 	ShutOut bool `json:"shut_out,omitempty"`
@@ -164,9 +165,9 @@ func (c Cell) WorstWork() trial.Outcome {
 	return cmp.Or(lists.Find(WorstFirst, func(o trial.Outcome) bool { return len(c.WithWork(o)) > 0 }), trial.Untested)
 }
 
-// Trials returns all trials of a lock.
+// Trials returns all trials that describe a lock.
 func (l *Lock) Trials() Cell {
-	return lists.FlatMap(l.Rows, func(row *Row) Cell { return row.Trials })
+	return Cell(lists.FlatMap(l.Rows, func(row *Row) Cell { return row.Trials })).withoutRepeated()
 }
 
 // Cell returns the trials of a kind that describe the lock. A stuck fence hides what the lock did to the work, and has
@@ -180,6 +181,7 @@ func (l *Lock) Cell(k *catalogue.Fault) Cell {
 			}
 		}
 	}
+	all = all.withoutRepeated()
 	if !slices.ContainsFunc(all, func(t Trials) bool { return !t.StuckFence }) {
 		return all
 	}
@@ -231,7 +233,10 @@ func (c Cell) Explain() string {
 	case trial.AskedNoServer:
 		return "the other workers gave up or waited without asking a server, as with a file lock or a pause after a refusal. Turn that off for the test"
 	case trial.SlowMachine:
-		return "this machine was so slow that no other worker asked for the lock in time. Use a less busy machine, or a longer --ttl"
+		if t.Disturbed {
+			return "this machine stalled for up to " + duration.Seconds(untested.Sum().Stalled) + ", which could have changed the outcome. Use a less busy machine, or a longer --ttl"
+		}
+		return "the server restarted so slowly that no other worker could ask for the lock in time. Use a longer --ttl"
 	case trial.HoldEnded:
 		return "the servers lost the lock, but only after the holder had finished, just before the end of its lease. Use a longer --ttl"
 	case trial.NotBare:

@@ -30,7 +30,7 @@ type counter struct {
 	counts   *Counts
 }
 
-// Count counts one run. A run that the machine disturbed counts like any other: its stalls are further pauses, and
+// Count counts one run. The writes of a disturbed run count like any others: its stalls are further pauses, and
 // the ledger of the resource is true however late it was written.
 func Count(run Run) *Counts {
 	v, p := run.Verdict, run.Verdict.Progress

@@ -68,7 +68,7 @@ func (r *Result) Describe() *results.Result {
 			}
 			d.Checks = append(d.Checks, check)
 		}
-		for _, check := range append(r.workChecksOf(l), r.jobChecksOf(l)...) {
+		for _, check := range slices.Concat(r.untestedChecksOf(l), r.workChecksOf(l), r.jobChecksOf(l)) {
 			d.Checks = append(d.Checks, check)
 			if check.Status == results.Unanswered {
 				d.EndsWith(results.ExitInconclusive)
@@ -118,8 +118,12 @@ func (r *Result) Describe() *results.Result {
 	return d
 }
 
-// IsInconclusive reports whether a check has no answer. Such a test gives no advice, even if another check has failed.
-func (r *Result) IsInconclusive() bool { return r.Describe().Count(results.Unanswered) > 0 }
+// IsInconclusive reports whether the test lacks more answers than those of its untested cells. Such a test gives no advice,
+// even if another check has failed.
+func (r *Result) IsInconclusive() bool {
+	untested := lists.Sum(r.Locks(), func(l *Lock) int { return len(r.untestedChecksOf(l)) })
+	return r.Describe().Count(results.Unanswered) > untested
+}
 
 // settings has all that may explain a change between two calls. The seed is left out, because each night has its own.
 func (r *Result) settings() (all []results.Check) {
@@ -193,23 +197,28 @@ func (r *Result) workChecksOf(l *Lock) (all []results.Check) {
 		if stuck := Cell(row.Trials).WithWork(trial.Stuck); len(stuck) > 0 {
 			check.Status, check.Run, check.Words = results.Known, stuck[0].Run, "it was stuck after "+KindNamed(stuck[0].Kind).One()
 			check.Brief = "the work is stuck"
-			check.Disturbed = row.Disturbed > 0 && len(row.StuckFences()) == 0
+			check.Disturbed = stuck.AreDisturbed() && len(row.StuckFences()) == 0
 		}
 		if p, _ := row.Failure(); row.Guarded && p == nil {
 			all = append(all, check)
 		}
 	}
-	hasFailed := slices.ContainsFunc(l.Rows, func(row *Row) bool { p, _ := row.Failure(); return p != nil })
 	for _, k := range r.KindsOn(l) {
-		cell := l.Cell(k)
-		if l.isUntested(k) && !hasFailed {
-			all = append(all, results.Check{Lock: l.Series, Name: l.Series + ": " + k.Name + " is tested", Status: results.Unanswered, Words: cell.Explain()})
-		}
-		if cell.WorstWork() != trial.Untested {
+		if l.Cell(k).WorstWork() != trial.Untested {
 			all = append(all, r.workCheck(l, k, "during", trial.Down, trial.Stuck), r.workCheck(l, k, "after", trial.Stuck))
 		}
 	}
 	return all
+}
+
+// untestedChecksOf has a check for each untested cell, unless a failed row explains them.
+func (r *Result) untestedChecksOf(l *Lock) []results.Check {
+	if r.IsRandom() || slices.ContainsFunc(l.Rows, func(row *Row) bool { p, _ := row.Failure(); return p != nil }) {
+		return nil
+	}
+	return lists.Map(r.Untested(l), func(k *catalogue.Fault) results.Check {
+		return results.Check{Lock: l.Series, Name: l.Series + ": " + k.Name + " is tested", Status: results.Unanswered, Words: l.Cell(k).Explain()}
+	})
 }
 
 func (r *Result) workCheck(l *Lock, k *catalogue.Fault, when string, bad ...trial.Outcome) results.Check {
@@ -220,14 +229,10 @@ func (r *Result) workCheck(l *Lock, k *catalogue.Fault, when string, bad ...tria
 	if failed := slices.DeleteFunc(cell.WithWork(bad...), onlyCrawled); len(failed) > 0 {
 		check.Brief = "the work is " + string(failed.WorstWork())
 		check.Status, check.Run = results.Known, failed[0].Run
-		check.Disturbed = l.wasBusy()
+		check.Disturbed = failed.AreDisturbed()
 		check.Words = fmt.Sprintf("%s in %d of %d trials", failed.WorstWork(), failed.N(), cell.N()) + onCauses(failed.Sum().Causes)
 	}
 	return check
-}
-
-func (l *Lock) wasBusy() bool {
-	return slices.ContainsFunc(l.Rows, func(row *Row) bool { return row.Disturbed > 0 })
 }
 
 // cellsOf has what each staged fault did to the work. The rates say whether it broke the lock.
@@ -241,11 +246,12 @@ func (r *Result) cellsOf(l *Lock) (all []results.Check) {
 // outagesOf has the outages that healed by themselves.
 func (r *Result) outagesOf(l *Lock) (all []results.Outages) {
 	for _, k := range r.Kinds() {
-		o := results.Outages{Lock: l.Series, Name: l.Series + ": " + k.Name, Disturbed: l.wasBusy()}
+		o := results.Outages{Lock: l.Series, Name: l.Series + ": " + k.Name}
 		healed := l.Cell(k).Where(Trial.ShowsWork).WithWork(trial.Back, trial.Held)
 		if usual := healed.Where(func(t Trial) bool { return t.Hold != trial.Stretched }); len(usual) > 0 { // a stretched hold shortens an outage
 			healed = usual
 		}
+		o.Disturbed = healed.AreDisturbed()
 		for _, t := range healed {
 			o.Lengths = append(o.Lengths, t.Outages...)
 			o.Stalled = max(o.Stalled, t.Stalled)

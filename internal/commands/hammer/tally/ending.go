@@ -85,7 +85,7 @@ var plainGaps = map[trial.Why]string{
 func (c *counter) gapWords() string {
 	g := c.progress.Gap
 	switch {
-	case g == nil:
+	case g == nil, g.Excused:
 		return ""
 	case g.Why == trial.MayBeStarved: // its words have the errors
 		return c.onGap(g)

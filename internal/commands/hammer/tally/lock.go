@@ -62,7 +62,7 @@ func (l *Lock) Rate(k *catalogue.Fault) stats.Rate {
 	return stats.NewRate(min(broken, all), all)
 }
 
-// UndisturbedRate is like Rate, without the faults that this machine has hindered.
+// UndisturbedRate is like Rate, without the faults whose trials were disturbed.
 func (l *Lock) UndisturbedRate(k *catalogue.Fault) stats.Rate {
 	rate := l.Rate(k)
 	for _, row := range l.Rows {
@@ -143,12 +143,14 @@ func (r *Result) Lock(name string) *Lock {
 }
 
 // IsSound reports whether the runs of a lock show what faults do to it, and not what is wrong with it or with the test.
+// Some of its cells may be untested, but not all.
 func (r *Result) IsSound(l *Lock) bool {
 	fails := func(row *Row) bool {
 		p, _ := row.Failure()
 		isStranded := row.Stranded != nil && !slices.Contains(r.Accept, NeverBack)
 		return isStranded || p != nil && !(row.Guarded && row.Wrong != nil)
 	}
+	isUntested := len(r.Untested(l)) > 0 && len(r.Untested(l)) == len(r.KindsOn(l))
 	isOpen := func(m Bug) bool { return !r.Accepts(m) }
-	return !slices.ContainsFunc(l.Rows, fails) && !slices.ContainsFunc(l.Bugs(), isOpen) && len(r.OpenDoubts(l))+len(r.Untested(l)) == 0
+	return !slices.ContainsFunc(l.Rows, fails) && !slices.ContainsFunc(l.Bugs(), isOpen) && len(r.OpenDoubts(l)) == 0 && !isUntested
 }

@@ -68,7 +68,7 @@ func (c *counter) countRandom() {
 	if p.LongestOutage > 0 {
 		n.Outage = Outage{p.LongestOutage, plan.Random.Name}
 	}
-	if wasBusy := p.Stalled > p.Until/10; wasBusy || p.EndedEarly {
+	if p.Disturbed || p.EndedEarly {
 		return
 	}
 	x.Undisturbed = 1

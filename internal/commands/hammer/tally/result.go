@@ -41,6 +41,8 @@ type Result struct {
 	Machine  results.Machine `json:"machine"`
 	Settings Settings        `json:"settings"`
 	Rounds   int             `json:"rounds"`
+	// Repeats counts the trials that ran in place of disturbed ones. The rows have both.
+	Repeats int `json:"repeats,omitempty"`
 	// Staging is nil unless the locks were on the user's own Redis.
 	Staging *Staging `json:"staging,omitempty"`
 	// Skipped has the kinds of fault that no lock got, although the call asked for them.
@@ -258,7 +260,7 @@ type Counts struct {
 	Faults    map[string]int  `json:"faults"`
 	Broken    map[string]int  `json:"broken,omitempty"`
 	Incidents map[string]Harm `json:"incidents"`
-	// Hindered counts the faults of servers during which this machine was too slow to leave the rivals their time, and
+	// Hindered counts the faults whose trials were disturbed, and
 	// HinderedBroken those of them that still broke the lock. Faults and Broken include them.
 	Hindered       map[string]int `json:"hindered,omitempty"`
 	HinderedBroken map[string]int `json:"hindered_broken,omitempty"`

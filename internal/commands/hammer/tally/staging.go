@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"lockchaos/checker"
-	"lockchaos/checker/outage"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/results"
+	"lockchaos/internal/history/tolerance"
 	"lockchaos/internal/text/duration"
 )
 
@@ -151,9 +151,9 @@ func (l *Lock) Interruptions() (all []Interruption) {
 // isOverFor reports whether a later absence belongs to another interruption: all workers were back before it, or its own was.
 func (x *Interruption) isOverFor(a trial.Absence, at time.Time) bool {
 	wasBack := func(old trial.Absence) bool {
-		return old.Worker == a.Worker && a.From > old.From+old.Length+outage.Prompt
+		return old.Worker == a.Worker && a.From > old.From+old.Length+tolerance.Prompt
 	}
-	return at.After(x.At.Add(x.Length+outage.Prompt)) || slices.ContainsFunc(x.Hit, wasBack)
+	return at.After(x.At.Add(x.Length+tolerance.Prompt)) || slices.ContainsFunc(x.Hit, wasBack)
 }
 
 func (x *Interruption) add(a trial.Absence, at time.Time) {

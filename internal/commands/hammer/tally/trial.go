@@ -24,6 +24,7 @@ type Trial struct {
 	StuckFence bool          `json:"stuck_fence,omitempty"`
 	LockLost   bool          `json:"lock_lost,omitempty"`
 	Reason     trial.Reason  `json:"reason,omitempty"`
+	Disturbed  bool          `json:"disturbed,omitempty"`
 	// Condition is a sentence that says what a trial needed besides its fault to break the lock, or "". With LockLost, it
 	// says why there was no second holder.
 	Condition string `json:"condition,omitempty"`
@@ -50,7 +51,7 @@ type NumberedTrial struct {
 }
 
 func trialOf(k *catalogue.Fault, s *trial.Scripted) Trial {
-	t := Trial{Kind: k.Name, Outcome: s.Outcome, Work: s.Work, Hold: s.Hold, StuckFence: s.StuckFence, LockLost: s.LockLost, Reason: s.Reason}
+	t := Trial{Kind: k.Name, Outcome: s.Outcome, Work: s.Work, Hold: s.Hold, StuckFence: s.StuckFence, LockLost: s.LockLost, Reason: s.Reason, Disturbed: s.Disturbed}
 	if k.OfHolder { // the checker cannot know that of a fault that never began
 		t.Hold = ""
 	}
@@ -93,7 +94,7 @@ func (c *counter) rowOfViolation(t trial.Trial) *catalogue.Fault {
 func (c *counter) countTrial(k *catalogue.Fault, x trial.Trial) {
 	n := c.counts
 	t := Trials{
-		Trial: trialOf(k, x.Scripted), N: 1, Longest: x.Counted, Outages: []time.Duration{}, Unanswered: x.Unanswered, Stalled: c.progress.Stalled,
+		Trial: trialOf(k, x.Scripted), N: 1, Longest: x.Counted, Outages: []time.Duration{}, Unanswered: x.Unanswered, Stalled: x.Stalled,
 		WaitedForLease: x.WaitedForLease, ShutOut: x.ShutOut, Saw: x.Saw, Hung: x.Hung, Causes: x.Causes,
 		Meanwhile: x.Meanwhile, Errors: x.Errors, Run: c.Dir, Exhibit: c.Evidence.OfTrial(x),
 	}
@@ -125,10 +126,10 @@ func (c *Counts) countFault(kind string, s *trial.Scripted) {
 	if hasBroken {
 		c.Broken[kind]++
 	}
-	if s.Hindered {
+	if s.Disturbed {
 		c.Hindered[kind]++
 	}
-	if s.Hindered && hasBroken {
+	if s.Disturbed && hasBroken {
 		c.HinderedBroken[kind]++
 	}
 }

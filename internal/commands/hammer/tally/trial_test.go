@@ -78,8 +78,8 @@ func TestTheTrialsOfAVerdictAreCounted(t *testing.T) {
 	n := Count(runWithTrials(t, catalogue.Restart,
 		back(3*time.Second), back(2*time.Second),
 		trial.Scripted{Outcome: trial.Broke, Work: trial.Untested},
-		trial.Scripted{Outcome: trial.Broke, Work: trial.Untested, Hindered: true},
-		trial.Scripted{Outcome: trial.Held, Work: trial.Held, Hindered: true},
+		trial.Scripted{Outcome: trial.Broke, Work: trial.Untested, Disturbed: true},
+		trial.Scripted{Outcome: trial.Held, Work: trial.Held, Disturbed: true},
 		trial.Scripted{Outcome: trial.Stuck, Work: trial.Stuck, StuckFence: true, Counted: time.Minute},
 	))
 	kind, cell := catalogue.Restart.Name, Cell(n.Trials)
