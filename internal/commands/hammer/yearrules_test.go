@@ -175,7 +175,7 @@ func TestAWideRangeSaysHowToNarrowIt(t *testing.T) {
 	c := revised(t, func(y *annual.Year) {
 		y.Columns, y.Budget = y.Columns[:2], 10*time.Minute
 	})
-	expectInEachFormat(t, c, "No set-up is sure to meet", "Sentinel may fit, but its range is wide, most of all for deaths.", "--assume deaths")
+	expectInEachFormat(t, c, "No set-up is sure to meet", "Sentinel may fit, but its range is wide, most of all for deaths: by the trials, one such fault costs")
 }
 
 func TestAResultWithoutAnEstimateNamesTheTestThatHasOne(t *testing.T) {
@@ -204,8 +204,8 @@ func TestNoAnswerHidesJobsThatOutlastTheLease(t *testing.T) {
 
 func TestTheDefaultAnswerComparesTheSetUpsAndBlamesTheClient(t *testing.T) {
 	expectInEachFormat(t, loaded(t, example), "One Redis survived a dead holder and a late lock command, but had two holders after",
-		"Sentinel survived", "and had two holders after each other fault.", "failed after each other fault only because of redsync.",
-		"its Unlock waits", "which also violates one Redis", "with one Redis, our test counter survived every fault that ran")
+		"Sentinel survived", "and had two holders after each other fault.", "failed after each other fault, because redsync waited",
+		"Our redsync wrapper survived a dead server", "seen with one or five Redis", "with one Redis, our test counter survived every fault that ran")
 }
 
 func TestAUsersRedlockAlsoGetsThreeServers(t *testing.T) {

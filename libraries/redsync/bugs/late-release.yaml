@@ -23,6 +23,7 @@ database_specific:
     Set `WithTries(1)`, and call `Lock` in your own loop, as our redsync wrapper does. The smaller bug
     `acquire-runs-twice` remains. After a broken connection, go-redis sends the acquire twice, which can block the lock
     for one lease, but adds no second holder.
+  setting: WithTries(1)
   change: Use a new value for each attempt.
   notes: |
     `./chaos explore --lock redsync-single --on local --option context_timeout=true --ttl 2s` finds it, too.

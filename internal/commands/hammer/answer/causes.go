@@ -41,7 +41,7 @@ func (t table) downCauses(l *tally.Lock) (all []outageCause) {
 	for _, k := range t.r.Kinds() {
 		down := l.Cell(k).WithWork(trial.Down)
 		causes := down.Sum().Causes
-		isExplained := causes == nil && l.Wait != tally.ForTimeout // by the cell or its footnote
+		isExplained := causes == nil && l.Wait == "" // by the cell
 		if l.Service(k).NeedsRemedy() || len(down) == 0 || isExplained {
 			continue
 		}

@@ -103,7 +103,7 @@ func (t table) choice() (words, more string) {
 			goal += ", which allows " + budgetOf(y) + " minutes of downtime a year"
 		}
 		return joined(label, fmt.Sprintf("%s %s. The set-up with the least downtime is %s.", noneMeets(y), goal, withZones(y, best)),
-			t.price(best), among, howToNarrow(y), onOtherBudget(y)), onOtherAssumption(y)
+			t.price(best), among, onWideRange(y), onOtherBudget(y)), onOtherAssumption(y)
 	}
 	taken, rank := y.Find(y.Take), "is the smallest set-up that meets"
 	isRival := func(col annual.Column) bool {
@@ -118,7 +118,7 @@ func (t table) choice() (words, more string) {
 		rank = "is the best of the smallest set-ups that meet"
 	}
 	words = joined(label, fmt.Sprintf("%s %s %s.", withZones(y, taken), rank, goal), t.price(taken), onTwoSettings(taken), onOneZone(y, taken),
-		onTwoHolders(y), among, t.onOthersThatFit(y.Take), howToNarrow(y), onOtherBudget(y))
+		onTwoHolders(y), among, t.onOthersThatFit(y.Take), onWideRange(y), onOtherBudget(y))
 	return words, joined(onOtherAssumption(y), t.onSentinels(taken))
 }
 
@@ -202,8 +202,8 @@ func (t table) onOthersThatFit(taken string) string {
 	return "If you already run a set-up with a " + fitMark + ", its downtime is no reason to replace it."
 }
 
-// howToNarrow follows the choice if a set-up may or may not fit, and one that fits would be smaller or is missing.
-func howToNarrow(y *annual.Year) string {
+// onWideRange follows the choice if a set-up may or may not fit, and one that fits would be smaller or is missing.
+func onWideRange(y *annual.Year) string {
 	col := lists.Find(y.Candidates(), func(col annual.Column) bool {
 		return mayFit(y, col) && col.Without.Mean <= y.Budget.Minutes() && (y.Take == "" || col.Machines < y.Find(y.Take).Machines)
 	})
@@ -212,8 +212,7 @@ func howToNarrow(y *annual.Year) string {
 	}
 	unknown := func(term annual.Term) float64 { return term.Total().High - term.Total().Mean }
 	widest := slices.MaxFunc(y.DowntimeTerms(col), func(a, b annual.Term) int { return cmp.Compare(unknown(a), unknown(b)) })
-	return fmt.Sprintf("%s may fit, but its range is wide, most of all for %s. The trials cannot rule out that such a fault leaves a key locked for its whole lease. "+
-		"To narrow the range, repeat the test with a shorter --ttl, which a watchdog allows, or with your own --assume %[2]s.", col.Name, widest.Fault)
+	return fmt.Sprintf("%s may fit, but its range is wide, most of all for %s: by the trials, one such fault costs %s s.", col.Name, widest.Fault, amount(widest.Each))
 }
 
 // nearestToBudget returns the candidate with the fewest minutes. The year must have one.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"lockchaos/internal/commands/hammer/annual"
+	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/commands/odds"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/lists"
@@ -45,24 +46,30 @@ func (t table) onOverruns() string {
 		return ""
 	}
 	words := joined("The lease is "+duration.Exact(o.Lease)+".", o.Words())
-	if t.hasOverruns() {
+	if mostOverruns(o) > 0 {
 		words += " Unless the lock renews its lease, each such job can overlap with the next holder without any fault. The table does not count that."
 	}
 	return words
 }
 
-// hasOverruns reports whether the user's input shows jobs that outlast the lease.
-func (t table) hasOverruns() bool {
-	o := t.r.Settings.Overruns
-	return o != nil && o.Share > 0 && o.PercentilesEnd == 0
+// mostOverruns is the largest share of jobs that the user's input puts beyond the lease. o may be nil.
+func mostOverruns(o *tally.Overruns) float64 {
+	if o == nil {
+		return 0
+	}
+	return max(o.Share, float64(o.MaybeOver)/float64(max(1, o.Count)))
 }
 
 // butOverruns ends a title that would otherwise say only that mutual exclusion held.
 func (t table) butOverruns() string {
-	if !t.hasOverruns() {
+	o := t.r.Settings.Overruns
+	switch most := mostOverruns(o); {
+	case most == 0:
 		return ""
+	case o.PercentilesEnd > 0 || most > o.Share:
+		return ", but up to " + withDigits(100*most, 2, math.Ceil) + " % of your jobs may outlast the lease"
 	}
-	return ", but " + withDigits(100*t.r.Settings.Overruns.Share, 2, math.Round) + " % of your jobs outlast the lease"
+	return ", but " + withDigits(100*o.Share, 2, math.Round) + " % of your jobs outlast the lease"
 }
 
 // onHiddenExpiries keeps a small count from looking safe, if it rests on percentiles.

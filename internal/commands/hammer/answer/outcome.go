@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"lockchaos/checker/diagnosis"
 	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
@@ -28,7 +29,8 @@ func (t table) faultCell(l *tally.Lock, k *catalogue.Fault) cell {
 	worst := l.Cell(m).Worst()
 	tries := l.Cell(m).Deciding(worst).With(worst)
 	c := cellOfLock(l, worst, tries)
-	c.kind, c.outcome, c.Notes = m, worst, t.conditionsOf(l, m, tries)
+	c.kind, c.outcome, c.redsync = m, worst, redsyncPartIn(l, m, tries)
+	c.Notes = append(t.conditionsOf(l, m, tries), t.onRedsync(l, c.redsync)...)
 	if lost := l.Cell(m).LockLost(); len(lost) > 0 && (worst == trial.Back || worst == trial.Held) {
 		c.Text, c.Tone, c.Notes = "lock lost", bad, []string{lost[0].Condition}
 		return c
@@ -111,8 +113,6 @@ func (t table) conditionsOf(l *tally.Lock, k *catalogue.Fault, tries tally.Cell)
 		all = append(all, fmt.Sprintf("Violated only if the holder has the lock on just %s of the %s servers.", inWords(l.Voters/2+1), inWords(l.Voters)))
 	case k.NeedsBareMajority():
 		all = append(all, "Seen only if a minority of the servers was unreachable just before.")
-	case t.onClientsBug(l, k, tries[0].Outcome) != "":
-		all = append(all, t.onClientsBug(l, k, tries[0].Outcome))
 	}
 	if k.SpeedsUpClock() {
 		all = append(all, fmt.Sprintf("The clock of one server runs %.0f %% fast.", 100*(catalogue.FastClock-1)))
@@ -120,15 +120,40 @@ func (t table) conditionsOf(l *tally.Lock, k *catalogue.Fault, tries tally.Cell)
 	return all
 }
 
-// onClientsBug returns the note for an outcome that stock redsync causes, and not the servers of the lock, or "".
-func (t table) onClientsBug(l *tally.Lock, k *catalogue.Fault, outcome trial.Outcome) string {
+// redsyncPart is what stock redsync did in the trials of a cell, by the checker's verdicts.
+type redsyncPart string
+
+const (
+	waitedForAll redsyncPart = "waited for a server"
+	hadKnownBug  redsyncPart = "had a known bug"
+)
+
+// redsyncPartIn takes some trials of one outcome. It returns "" if no verdict blames the client.
+func redsyncPartIn(l *tally.Lock, k *catalogue.Fault, tries tally.Cell) redsyncPart {
+	hasWaited := func(d diagnosis.Diagnosis) bool { return d.Cause == diagnosis.WaitedForAll }
 	switch {
 	case k == catalogue.LateCommand && slices.ContainsFunc(l.Bugs(), func(m tally.Bug) bool { return isInFootnote(l, m) }):
-		return "Known bug " + knownbug.LateRelease + " of the client, which also violates one Redis. WithTries(1) fixes it: see docs/bugs.md."
-	case k != nil && k.Silences && l.Wait == tally.ForEachServer && outcome == trial.Down:
-		return "Stock redsync still acquires, but its Unlock waits for the lost server. Our redsync wrapper fixes it: see " + t.manual + "."
+		return hadKnownBug
+	case k.Silences && l.Wait == tally.ForEachServer && slices.ContainsFunc(tries.With(trial.Down).Sum().Causes, hasWaited):
+		return waitedForAll
 	}
 	return ""
+}
+
+// onRedsync returns the footnote for a part of redsync, or nil.
+func (t table) onRedsync(l *tally.Lock, part redsyncPart) []string {
+	switch part {
+	case hadKnownBug:
+		bug := knownbug.LateReleaseEntry()
+		return []string{fmt.Sprintf("Known bug %s, seen with %s. %s fixes it: see docs/bugs.md.", bug.FullName(), bug.With, bug.Setting)}
+	case waitedForAll:
+		wrapper := "For our redsync wrapper, see "
+		if o := l.Cell(catalogue.CrashWithSettings).Worst(); o == trial.Held || o == trial.Back {
+			wrapper = "Our redsync wrapper survived a dead server: see "
+		}
+		return []string{"A majority had answered, but redsync waited for the lost server. " + wrapper + t.manual + "."}
+	}
+	return nil
 }
 
 // isInFootnote reports whether the cell of a late command names a bug and its fix, so that it needs no paragraph.

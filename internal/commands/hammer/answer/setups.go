@@ -35,19 +35,22 @@ type fate int
 const (
 	survived fate = iota
 	wentDown
+	gotStuck
 	violated
 	failedByClient
 	undecided
 )
 
-func (t table) fateOf(l *tally.Lock, k *catalogue.Fault) fate {
-	switch c := t.faultCell(l, k); {
-	case t.onClientsBug(l, c.kind, c.outcome) != "":
+func fateOf(c cell) fate {
+	switch {
+	case c.redsync != "":
 		return failedByClient
 	case c.outcome == trial.Broke:
 		return violated
-	case c.outcome == trial.Down || c.outcome == trial.Stuck:
+	case c.outcome == trial.Down:
 		return wentDown
+	case c.outcome == trial.Stuck:
+		return gotStuck
 	case (c.outcome == trial.Held || c.outcome == trial.Back) && c.Tone != unclear && c.Tone != bad:
 		return survived
 	}
@@ -57,14 +60,16 @@ func (t table) fateOf(l *tally.Lock, k *catalogue.Fault) fate {
 // onSetUp leaves out the faults in told, which an earlier sentence has.
 func (t table) onSetUp(l *tally.Lock, told []*catalogue.Fault) string {
 	kinds := map[fate][]*catalogue.Fault{}
+	var redsyncDid []string
 	for _, k := range t.ownFaults() {
 		if l.Applies(k) && !slices.Contains(told, k) {
-			f := t.fateOf(l, k)
-			kinds[f] = append(kinds[f], k)
+			c := t.faultCell(l, k)
+			kinds[fateOf(c)] = append(kinds[fateOf(c)], k)
+			redsyncDid = lists.AppendNew(redsyncDid, string(c.redsync))
 		}
 	}
 	const longestList = 2
-	fates := lists.Where([]fate{violated, wentDown, failedByClient}, func(f fate) bool { return kinds[f] != nil })
+	fates := lists.Where([]fate{violated, gotStuck, wentDown, failedByClient}, func(f fate) bool { return kinds[f] != nil })
 	slices.SortStableFunc(fates, func(a, b fate) int { return len(kinds[a]) - len(kinds[b]) })
 	var failures []string
 	for i, f := range fates {
@@ -75,7 +80,8 @@ func (t table) onSetUp(l *tally.Lock, told []*catalogue.Fault) string {
 		failures = append(failures, map[fate]string{
 			violated:       "had two holders after " + faults + t.withBareMajority(l, kinds[f]),
 			wentDown:       "was down after " + faults + t.withGrants(l, kinds[f]),
-			failedByClient: "failed after " + faults + " only because of redsync",
+			gotStuck:       "was stuck after " + faults,
+			failedByClient: "failed after " + faults + ", because redsync " + plural.List(redsyncDid, "or"),
 		}[f])
 	}
 	var did []string
@@ -86,7 +92,7 @@ func (t table) onSetUp(l *tally.Lock, told []*catalogue.Fault) string {
 		return ""
 	}
 	name := l.Name
-	if name == "one Redis" { // a name that a user has typed keeps its letters
+	if isBuiltIn(l) && !strings.HasPrefix(name, l.Series) { // a name that a user has typed keeps its letters
 		name = prose.Capital(name)
 	}
 	return name + " " + strings.Join(did, ", but ") + "."

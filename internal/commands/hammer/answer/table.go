@@ -33,6 +33,7 @@ type cell struct {
 	Notes   []string // the conditions of Text, each a footnote
 	Tone    document.Tone
 	outcome trial.Outcome // of a fault
+	redsync redsyncPart   // in that outcome, if any
 	// A cell with evidence has the kind of its tries or incidents, or the row of its guard. A cell of jobs has both.
 	kind *catalogue.Fault
 	row  *tally.Row

@@ -82,6 +82,7 @@ type Own struct {
 	SearchFlags []string `yaml:"search_flags"`
 
 	Workaround string
+	Setting    string // the part of Workaround that a footnote has room for
 	// ShortTimeout is set if the workaround shortens a timeout, which would harm the other users of a shared client.
 	ShortTimeout bool   `yaml:"short_timeout"`
 	Option       string // a value of --option that stands for the workaround; half-lease is half of the TTL
@@ -170,6 +171,8 @@ func (b *Bug) check() error {
 		return fmt.Errorf("also %q: expected a form, and further ones of %s", b.Also, strings.Join(b.Library.Forms(), ", "))
 	case b.Form != "" && !slices.Contains(b.Library.Forms(), b.Form):
 		return fmt.Errorf("form %q: expected one of %s", b.Form, strings.Join(b.Library.Forms(), ", "))
+	case !strings.Contains(b.Workaround, b.Setting):
+		return fmt.Errorf("setting %q: expected a part of the workaround", b.Setting)
 	}
 	for _, a := range b.Affected {
 		if err := a.check(); err != nil {

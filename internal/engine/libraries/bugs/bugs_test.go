@@ -109,6 +109,7 @@ func TestBadFiles(t *testing.T) {
 		{"kind: bug", "kind: limit", "a limit needs the key documented"},
 		{"kind: bug", "kind: bug\n  needs: retries", "with a condition"},
 		{"fair", "unfair", `form "unfair"`},
+		{"kind: bug", "kind: bug\n  setting: WithTries(1)", "expected a part of the workaround"},
 		{"replay", "unconfirmed", "has the evidence replay"},
 		{"  scenario: ./sample.scenario.yaml\n", "", "needs a finding, and one of"},
 	} {

@@ -47,7 +47,12 @@ func Find(s Sighting) *results.KnownBug {
 
 // OfBuiltIn returns the entry LateRelease, as Find does for a built-in lock.
 func OfBuiltIn() *results.KnownBug {
-	return entry(lists.Find(bugs.All(), func(b *bugs.Bug) bool { return b.FullName() == LateRelease }), "")
+	return entry(LateReleaseEntry(), "")
+}
+
+// LateReleaseEntry returns all that the list has on LateRelease.
+func LateReleaseEntry() *bugs.Bug {
+	return lists.Find(bugs.All(), func(b *bugs.Bug) bool { return b.FullName() == LateRelease })
 }
 
 // entry has the remedy for a version, or else for the version on which we saw the bug.
