@@ -8,6 +8,7 @@ import (
 
 	"lockchaos/internal/engine/distribution"
 	"lockchaos/internal/report/stats"
+	"lockchaos/internal/text/numeral"
 )
 
 // This file has what the input shows about long times, and the lease that follows from it. odds and hammer share
@@ -85,24 +86,24 @@ func (o Outlasting) Words() string {
 	case o.Share == 1:
 		return fmt.Sprintf("All of your %s outlast the lease.", o.Of)
 	}
-	return fmt.Sprintf("About %s %% of your %s outlast the lease.", number(twoDigits(100*o.Share, math.Round)), o.Of)
+	return fmt.Sprintf("About %s %% of your %s outlast the lease.", number(numeral.Round(100*o.Share, 2, math.Round)), o.Of)
 }
 
 func (o Outlasting) counted() string {
-	some, verb := withCommas(o.Over), "outlast"
+	some, verb := numeral.Commas(o.Over), "outlast"
 	switch {
 	case o.MaybeOver > o.Over:
-		some = "Between " + some + " and " + withCommas(o.MaybeOver)
+		some = "Between " + some + " and " + numeral.Commas(o.MaybeOver)
 	case o.Over == 0:
 		some, verb = "None", "outlasts"
 	case o.Over == 1:
 		verb = "outlasts"
 	}
-	return fmt.Sprintf("%s of your %s %s %s the lease.", some, withCommas(o.Count), o.Of, verb)
+	return fmt.Sprintf("%s of your %s %s %s the lease.", some, numeral.Commas(o.Count), o.Of, verb)
 }
 
 func (o Outlasting) bound() string {
-	share, limit := "1 in "+number(twoDigits(1/o.High, math.Floor)), ""
+	share, limit := "1 in "+number(numeral.Round(1/o.High, 2, math.Floor)), ""
 	switch {
 	case o.High > 0.99:
 		return ""
@@ -122,12 +123,7 @@ func (o Outlasting) pile() string {
 		return ""
 	}
 	return fmt.Sprintf(" The %s longest %s pile up at %s, as after a timeout. If they went on after it, your file hides their true length.",
-		withCommas(o.Piled), o.Of, timeText(o.PiledAt))
-}
-
-func twoDigits(x float64, round func(float64) float64) float64 {
-	unit := math.Pow(10, math.Floor(math.Log10(x))-1)
-	return round(x/unit) * unit
+		numeral.Commas(o.Piled), o.Of, timeText(o.PiledAt))
 }
 
 // Lease is the shortest lease that meets a target. Its JSON is a part of hammer's.

@@ -10,6 +10,7 @@ import (
 	"lockchaos/internal/engine/distribution"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/numeral"
 )
 
 // Document returns the answer for people. Only a page shows the plot.
@@ -205,27 +206,11 @@ func rateText(day float64) string {
 
 // number formats a number with three digits, and commas between thousands.
 func number(f float64) string {
-	if f == 0 {
-		return "0"
-	}
-	if digits := math.Floor(math.Log10(math.Abs(f))); digits < 12 {
-		unit := math.Pow(10, digits-2)
-		f = math.Round(f/unit) * unit
-	}
-	if f >= 1e12 || f < 1e-4 {
+	switch f = numeral.Round(f, 3, math.Round); {
+	case f >= 1e12 || f < 1e-4:
 		return strconv.FormatFloat(f, 'g', 3, 64)
+	case f < 100:
+		return numeral.Plain(f)
 	}
-	s := strconv.FormatFloat(f, 'f', max(0, 2-int(math.Floor(math.Log10(f)))), 64)
-	if strings.Contains(s, ".") {
-		return strings.TrimRight(strings.TrimRight(s, "0"), ".")
-	}
-	return withCommas(int(math.Round(f)))
-}
-
-func withCommas(n int) string {
-	s := strconv.Itoa(n)
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
+	return numeral.Commas(int(f))
 }

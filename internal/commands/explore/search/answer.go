@@ -2,13 +2,14 @@ package search
 
 import (
 	"fmt"
-	"strconv"
+	"math"
 	"strings"
 
 	"lockchaos/internal/commands/explore/stepping"
 	"lockchaos/internal/engine/results"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/numeral"
 	"lockchaos/internal/text/plural"
 )
 
@@ -36,7 +37,7 @@ func (r *Report) Answer() string {
 	}
 	switch r.ExitCode() {
 	case results.ExitUnexpected:
-		return fmt.Sprintf("Ran %s. In all, %s showed a bug. Set-up: %s.", strings.Join(parts, ", and "), number(r.Sum().Faulty), scope)
+		return fmt.Sprintf("Ran %s. In all, %s showed a bug. Set-up: %s.", strings.Join(parts, ", and "), numeral.Commas(r.Sum().Faulty), scope)
 	case results.ExitInconclusive:
 		if r.suspicions() != nil {
 			return fmt.Sprintf("INCONCLUSIVE: a command looks wrong, but did no harm in %s. Set-up: %s.", strings.Join(parts, ", and in "), scope)
@@ -57,13 +58,13 @@ func withFaults(n int) string {
 func (r *Report) share(depth int) string {
 	switch l := r.Levels[depth]; {
 	case l.NotRun > 0:
-		return number(l.Ran) + " of about " + number(roundUp(l.Total()))
+		return numeral.Commas(l.Ran) + " of about " + roundedUp(l.Total())
 	case l.Ran < l.Total():
-		return number(l.Ran) + " of " + number(l.Total())
+		return numeral.Commas(l.Ran) + " of " + numeral.Commas(l.Total())
 	case !r.Complete(depth), r.Shard != nil && r.Shard.Of > 1, r.Only != nil:
-		return number(l.Ran)
+		return numeral.Commas(l.Ran)
 	default:
-		return "all " + number(l.Ran)
+		return "all " + numeral.Commas(l.Ran)
 	}
 }
 
@@ -112,13 +113,13 @@ func (r *Report) Notes() []string {
 	sum, all := sumOf(r.Levels...), r.Sum()
 	notes := []string{fmt.Sprintf("In total, %s ran in %.1f s.", counted(all.Ran, "test case"), r.Took)}
 	if len(r.Levels) > 1 && r.Levels[0].Ran > 0 {
-		notes[0] += " chaos injected no fault into " + number(r.Levels[0].Ran) + " of them."
+		notes[0] += " chaos injected no fault into " + numeral.Commas(r.Levels[0].Ran) + " of them."
 	}
 	if sum.NotRun > 0 {
-		notes[0] += " About " + number(roundUp(sum.NotRun)) + " more did not run."
+		notes[0] += " About " + roundedUp(sum.NotRun) + " more did not run."
 	}
 	if all.Diverged+all.Unclear > 0 {
-		notes[0] += " Without a result: " + number(all.Diverged) + " diverged, " + number(all.Unclear) + " inconclusive."
+		notes[0] += " Without a result: " + numeral.Commas(all.Diverged) + " diverged, " + numeral.Commas(all.Unclear) + " inconclusive."
 	}
 	note := func(when bool, words string) {
 		if when {
@@ -183,7 +184,7 @@ func ProgressWords(depth int, l results.Level) (counts, doing string) {
 	if depth == CallersDepth {
 		with = "randomly chosen lock operations"
 	}
-	return number(l.Total()-l.NotRun) + " of about " + number(roundUp(l.Total())) + " done", "Test cases with " + with + "."
+	return numeral.Commas(l.Total()-l.NotRun) + " of about " + roundedUp(l.Total()) + " done", "Test cases with " + with + "."
 }
 
 // BugsSoFar names the causes that fail a search that is under way.
@@ -194,20 +195,10 @@ func BugsSoFar(found []string) string {
 	return "Bugs so far: " + strings.Join(found, ", ") + " (Ctrl-C stops, and explains them)."
 }
 
-// roundUp keeps two significant digits.
-func roundUp(n int) int {
-	if n <= 100 {
-		return n
-	}
-	return 10 * roundUp((n+9)/10)
-}
-
-func number(n int) string {
-	if n < 1000 {
-		return strconv.Itoa(n)
-	}
-	return fmt.Sprintf("%s,%03d", number(n/1000), n%1000)
-}
+// roundedUp writes an estimate with two significant digits.
+func roundedUp(n int) string { return numeral.Commas(int(numeral.Round(float64(n), 2, math.Ceil))) }
 
 // counted is plural.Count with commas in a large number.
-func counted(n int, thing string) string { return number(n) + " " + plural.Word(n, thing, thing+"s") }
+func counted(n int, thing string) string {
+	return numeral.Commas(n) + " " + plural.Word(n, thing, thing+"s")
+}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lockchaos/internal/commands/explore/stepping"
+	"lockchaos/internal/text/numeral"
 )
 
 // Scout is a lock with a short lease and scaled timeouts. In real time, it runs each schedule first, because the real
@@ -127,7 +128,7 @@ func (r *Report) leaseWords() string {
 func (r *Report) scoutNote() string {
 	note := fmt.Sprintf("The search used a lease of %s and scaled timeouts. A finding counts only if it also shows with %s and the real timeouts", r.ShortLease, r.Subject.TTL)
 	if r.Refuted > 0 {
-		note += ": " + number(r.Refuted) + " did not"
+		note += ": " + numeral.Commas(r.Refuted) + " did not"
 	}
 	return note + "."
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/numeral"
 )
 
 // This file has the one rule that decides, and varies its assumptions and its budget.
@@ -159,13 +160,7 @@ func smallestChange[T any](try func(by float64) *T) *T {
 }
 
 // rounded keeps some digits that count. The choice is tried at the value that the answer prints.
-func rounded(x float64, digits int) float64 {
-	if x <= 0 {
-		return 0
-	}
-	unit := math.Pow(10, math.Floor(math.Log10(x))+1-float64(digits))
-	return math.Round(x/unit) * unit
-}
+func rounded(x float64, digits int) float64 { return numeral.Round(x, digits, math.Round) }
 
 // nearest multiplies and divides each rate and each length alone by a growing factor. A length comes before its rate,
 // because a team can shorten a repair.

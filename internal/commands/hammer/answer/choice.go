@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 
 	"lockchaos/checker/trial"
@@ -14,6 +13,7 @@ import (
 	remedies "lockchaos/internal/engine/remedy"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/numeral"
 	"lockchaos/internal/text/plural"
 )
 
@@ -26,12 +26,12 @@ func percentOf(budget time.Duration) string {
 	for percent > 0 && percent*scale < 1 { // a tiny budget must not read 100 %
 		scale *= 10
 	}
-	return strconv.FormatFloat(math.Round((100-percent)*scale)/scale, 'f', -1, 64) + " %"
+	return numeral.Plain(math.Round((100-percent)*scale)/scale) + " %"
 }
 
 func isRoundShare(budget time.Duration) bool {
 	share := budget.Seconds() / annual.Length.Seconds()
-	return math.Abs(numberIn(withDigits(share, 2, math.Round))-share) <= share*1e-4
+	return math.Abs(rounded(share, 2, math.Round)-share) <= share*1e-4
 }
 
 // goalOf words the budget as the user will know it: as a share if that is round, and otherwise in minutes.

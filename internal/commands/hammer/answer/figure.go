@@ -4,10 +4,10 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"lockchaos/internal/commands/hammer/annual"
+	"lockchaos/internal/text/numeral"
 )
 
 // This file writes the numbers of the estimate. Each table and each sentence takes a sum of a year from amount or
@@ -26,55 +26,51 @@ func usualDigits(x float64) int {
 // mostDigits is the precision of a float64.
 const mostDigits = 16
 
-func withDigits(x float64, digits int, round func(float64) float64) string {
-	if x <= 0 {
-		return "0"
-	}
+func rounded(x float64, digits int, round func(float64) float64) float64 {
 	const noise = 1e9 // the error of a division must not decide which way we round
-	decimals := digits - 1 - int(math.Floor(math.Log10(x)))
-	unit := math.Pow(10, -float64(decimals))
-	text := strconv.FormatFloat(round(math.Round(x/unit*noise)/noise)*unit, 'f', max(0, decimals), 64)
-	if strings.Contains(text, ".") {
-		text = strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
-	}
-	return text
+	return numeral.Round(max(0, x), digits, func(units float64) float64 { return round(math.Round(units*noise) / noise) })
 }
 
-func numberIn(text string) float64 {
-	x, _ := strconv.ParseFloat(text, 64) // withDigits has written it
-	return x
+func withDigits(x float64, digits int, round func(float64) float64) string {
+	return numeral.Plain(rounded(x, digits, round))
 }
 
 // amount writes the 95 % interval of a sum, rounded outwards. It leaves out a lower end that is next to nothing.
-func amount(e annual.Estimate) string {
-	return upTo(e, withDigits(max(annual.Negligible, e.High), usualDigits(e.High), math.Ceil))
+func amount(e annual.Estimate) string { return upTo(e, upperEnd(e)) }
+
+func upperEnd(e annual.Estimate) float64 {
+	return rounded(max(annual.Negligible, e.High), usualDigits(e.High), math.Ceil)
 }
 
-func upTo(e annual.Estimate, high string) string {
-	switch low := withDigits(e.Low, usualDigits(e.Low), math.Floor); {
+func upTo(e annual.Estimate, high float64) string {
+	switch low := rounded(e.Low, usualDigits(e.Low), math.Floor); {
 	case e.Low < max(annual.Negligible, e.High/20):
-		return "below " + high
+		return "below " + numeral.Plain(high)
 	case low == high:
-		return high
+		return numeral.Plain(high)
 	default:
-		return low + " to " + high
+		return numeral.Plain(low) + " to " + numeral.Plain(high)
 	}
 }
 
-// budgetOf writes the minutes of the budget. Those of a share lose their fraction, unless that decides for a lock.
-func budgetOf(y *annual.Year) string {
+// budgetOf writes the minutes of the budget.
+func budgetOf(y *annual.Year) string { return numeral.Plain(shownBudget(y)) }
+
+// shownBudget rounds the budget's minutes, as in 53 for 99.99 %. It adds digits until each lock that fits the exact budget,
+// and no other, also fits the rounded one.
+func shownBudget(y *annual.Year) float64 {
 	minutes := y.Budget.Minutes()
 	digits := max(2, len(strconv.Itoa(int(minutes))))
 	if y.Budget%time.Second == 0 && minutes < 100 {
 		digits += 2
 	}
 	misleads := func(col annual.Column) bool {
-		return (col.Without.High <= numberIn(withDigits(minutes, digits, math.Round))) != y.Fits(col)
+		return (col.Without.High <= rounded(minutes, digits, math.Round)) != y.Fits(col)
 	}
 	for digits < mostDigits && slices.ContainsFunc(y.Columns, misleads) {
 		digits++
 	}
-	return withDigits(minutes, digits, math.Round)
+	return rounded(minutes, digits, math.Round)
 }
 
 // minutesOf is the amount of the downtime. Its upper end has enough digits to stand on its true side of the budget.
@@ -82,10 +78,9 @@ func minutesOf(y *annual.Year, col annual.Column) string {
 	if y.NeverRecovers(col) {
 		return neverRecovers
 	}
-	e, budget := col.Without, numberIn(budgetOf(y))
-	high := withDigits(max(annual.Negligible, e.High), usualDigits(e.High), math.Ceil)
-	for digits := 2; digits <= mostDigits && y.Fits(col) && numberIn(high) > budget; digits++ {
-		high = withDigits(e.High, digits, math.Ceil)
+	high, budget := upperEnd(col.Without), shownBudget(y)
+	for digits := 2; digits <= mostDigits && y.Fits(col) && high > budget; digits++ {
+		high = rounded(col.Without.High, digits, math.Ceil)
 	}
-	return upTo(e, high)
+	return upTo(col.Without, high)
 }

@@ -11,6 +11,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/lists"
+	"lockchaos/internal/text/numeral"
 )
 
 // figure is one number of a loop.
@@ -40,7 +41,7 @@ func (f figure) in(turns [][]runner.Loop, loop int) string {
 }
 
 func rounded(value float64, digits int) string {
-	near, _ := strconv.ParseFloat(strconv.FormatFloat(value, 'e', digits-1, 64), 64) // each float has this form
+	near := numeral.Round(value, digits, math.Round)
 	if near <= 0 {
 		return "0"
 	}
