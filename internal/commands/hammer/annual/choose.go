@@ -61,12 +61,14 @@ func (y *Year) Candidates() []Column {
 // Fits reports whether the downtime fits the budget. Its upper end decides, so that chance lets no lock fit.
 func (y *Year) Fits(col Column) bool { return col.Without.High <= y.Budget.Minutes() }
 
-// Saves reports whether some client settings save at least a tenth of the downtime of a lock.
+// Saves reports whether cured, a lock with client settings, has at least a tenth less downtime than plain, the same lock
+// without them. It is also true if plain has no estimate.
 func (y *Year) Saves(plain, cured Column) bool {
 	return plain.Unmeasured != "" || y.Downtime(cured).Mean <= 0.9*y.Downtime(plain).Mean
 }
 
-// Helps is Saves for a cured column and the one before it.
+// Helps reports whether the client settings of a column are worth advising. It compares the column with its plain lock,
+// which is the column before it.
 func (y *Year) Helps(cured Column) bool {
 	i := slices.IndexFunc(y.Columns, func(c Column) bool { return c.Name == cured.Name })
 	return i > 0 && y.Saves(y.Columns[i-1], cured)

@@ -7,9 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"lockchaos/checker/trial"
 	"lockchaos/internal/commands/hammer/annual"
-	"lockchaos/internal/commands/hammer/tally"
 	remedies "lockchaos/internal/engine/remedy"
 	"lockchaos/internal/text/duration"
 	"lockchaos/internal/text/lists"
@@ -62,7 +60,8 @@ func violationCount(number string) string {
 	return number + " violations"
 }
 
-// withoutGuard says what the estimate means for data that nothing protects, or returns "".
+// withoutGuard advises a reader who has no guard for the data: it warns that no lock is enough, and names the safest
+// set-up within the budget if the estimate has chosen another. It returns "" if neither applies.
 func (t table) withoutGuard() (words string) {
 	y := t.r.Year
 	switch {
@@ -175,22 +174,12 @@ func (t table) price(col annual.Column) string {
 	default:
 		words += " and " + violationCount(amount(*servers)) + " a year."
 	}
-	if l := t.lockOf(col); l != nil && col.Cure == nil {
-		if stuck := t.lockTries(l).WithWork(trial.Stuck).Where(func(x tally.Trial) bool { return !x.StuckFence }); len(stuck) > 0 {
+	if l := t.r.LockOf(col); l != nil && col.Cure == nil {
+		if stuck := l.StuckTrials(); len(stuck) > 0 {
 			words = joined(words, "On a contended key, the work stayed stuck after "+nouns(stuck)+", and the estimate may not include that downtime.")
 		}
 	}
 	return words
-}
-
-// lockOf returns the lock of the table that a column belongs to, or nil. Its fixes and other sizes follow a lock.
-func (t table) lockOf(col annual.Column) (l *tally.Lock) {
-	for _, other := range t.r.Year.Columns {
-		if l = cmp.Or(t.r.Lock(other.Name), l); other.Name == col.Name {
-			return l
-		}
-	}
-	return nil
 }
 
 // onOthersThatFit keeps a reader from leaving a set-up that is good enough.
@@ -234,7 +223,7 @@ func onTwoHolders(y *annual.Year) string {
 
 // onSentinels links to the steps without which a replaced machine blocks a later failover.
 func (t table) onSentinels(taken annual.Column) string {
-	if l := t.lockOf(taken); l != nil && l.DownAfter > 0 {
+	if l := t.r.LockOf(taken); l != nil && l.DownAfter > 0 {
 		return remedies.ReplaceSentinel
 	}
 	return ""

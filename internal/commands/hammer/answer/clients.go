@@ -126,7 +126,7 @@ func (t table) advisedSize(l *tally.Lock) string {
 }
 
 func (t table) belongsTo(col annual.Column, l *tally.Lock) bool {
-	own := t.lockOf(col)
+	own := t.r.LockOf(col)
 	return own != nil && own.Name == l.Name
 }
 

@@ -114,7 +114,8 @@ func onLease(e annual.Expiry, violations string) (words string) {
 	return joined(words, e.Caveat(duration.Exact))
 }
 
-// causesOf names those that have at least a fifth of the expired leases.
+// causesOf names job overruns, worker pauses or both as the subject of a sentence. It leaves out a cause that accounts
+// for less than a fifth of the expired leases.
 func causesOf(e annual.Expiry) string {
 	matters := func(part *annual.Estimate) bool { return part != nil && part.Mean >= e.Total().Mean/5 }
 	switch {

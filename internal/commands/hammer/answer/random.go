@@ -12,6 +12,7 @@ import (
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/report/document"
 	"lockchaos/internal/text/duration"
+	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
 	"lockchaos/internal/text/program"
 )
@@ -55,10 +56,8 @@ func randomTime(r *tally.Result) string {
 
 // causes has a line for each cause that any lock had.
 func (t random) causes() (all []line) {
-	for _, k := range tally.Causes() {
-		if slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Incidents(k.Name) > 0 }) {
-			all = append(all, t.line(1, k.Title, func(l *tally.Lock) cell { return causeCell(l, k).about(k) }))
-		}
+	for _, k := range lists.Where(tally.Causes(), t.hadIncident) {
+		all = append(all, t.line(1, k.Title, func(l *tally.Lock) cell { return causeCell(l, k).about(k) }))
 	}
 	if all == nil {
 		all = append(all, t.line(1, "for any cause", noneCell))

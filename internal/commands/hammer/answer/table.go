@@ -124,11 +124,15 @@ func (t table) faults() []line {
 // unplanned counts the overlaps that no fault explains. It has a line for one kind, which may be nil, even without any.
 func (t table) unplanned(always *catalogue.Fault) (all []line) {
 	for _, k := range tally.Unplanned() {
-		if k == always || slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Incidents(k.Name) > 0 }) {
+		if k == always || t.hadIncident(k) {
 			all = append(all, t.line(2, k.Title, func(l *tally.Lock) cell { return timesCell(l.Incidents(k.Name)).about(k) }))
 		}
 	}
 	return under(line{Depth: 1, Label: "two holders, no injected fault:", Whole: "two holders, no injected fault"}, ", ", all)
+}
+
+func (t table) hadIncident(k *catalogue.Fault) bool {
+	return slices.ContainsFunc(t.locks, func(l *tally.Lock) bool { return l.Incidents(k.Name) > 0 })
 }
 
 func timesCell(n int) cell {

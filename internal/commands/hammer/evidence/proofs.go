@@ -57,9 +57,9 @@ func (s *Source) onStep(p *facts.Fault, step *history.FaultStep) string {
 	if !isKnown {
 		deed, whom = [2]string{"caused %s", "ended %s"}, nounOf(p)
 	}
-	isOnRealLinks := strings.Contains(strings.Join(p.Targets, ""), ">") && s.r.History.Header.World != scenario.Simulation
+	_, _, areLinks := targets.Ends(p.Targets)
 	switch {
-	case step.Step == history.FaultStart && isOnRealLinks:
+	case step.Step == history.FaultStart && areLinks && s.r.History.Header.World != scenario.Simulation:
 		return "chaos " + fmt.Sprintf(deed[0], whom) + ", through Toxiproxy"
 	case step.Step == history.FaultStart:
 		return "chaos " + fmt.Sprintf(deed[0], whom)

@@ -85,7 +85,13 @@ func (r *Result) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-const cappedViolations = "An earlier release saved this estimate. It counted each fault of a server as one violation at most, so its violations may be too few."
+// caveatsOfYear returns those of an old estimate, which a new count of the table does not remove.
+func (r *Result) caveatsOfYear() []string {
+	if r.Year == nil || r.Year.Method > 0 {
+		return nil
+	}
+	return []string{"An earlier release saved this estimate. It counted each fault of a server as one violation at most, so its violations may be too few."}
+}
 
 // upgradeYear gives each downtime of 0.12.0 and earlier both of its ends.
 func (r *Result) upgradeYear() {
@@ -93,7 +99,7 @@ func (r *Result) upgradeYear() {
 		e := &r.Year.Columns[i].Without
 		e.Low, e.High = cmp.Or(e.Low, max(0, e.Mean-col.Below)), max(e.Mean, e.High)
 	}
-	r.Caveats = lists.AppendNew(r.Caveats, cappedViolations)
+	r.Caveats = lists.AppendNew(r.Caveats, r.caveatsOfYear()...)
 }
 
 // MarshalJSON also writes the fields of a saved file that today's types lack.

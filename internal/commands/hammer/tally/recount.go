@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"lockchaos/checker/trial"
+	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/commands/hammer/evidence"
-	"lockchaos/internal/text/lists"
 )
 
 // This file keeps the counts of deleted runs apart, so that a row can be counted again from the runs that it has kept.
@@ -64,7 +64,7 @@ func (row *Row) Recount(kept []*Counts, folders []string) (retained int) {
 func (r *Result) Recounted(isWhole bool) error {
 	r.unread = nil
 	if isWhole {
-		r.Caveats, r.NoAdvice = lists.Where(r.Caveats, func(c string) bool { return c == cappedViolations }), ""
+		r.Caveats, r.NoAdvice = r.caveatsOfYear(), ""
 	}
 	if r.Year == nil || !r.Year.HasCurves() {
 		return nil
@@ -72,19 +72,33 @@ func (r *Result) Recounted(isWhole bool) error {
 	return r.Decide()
 }
 
-// Decide tells the annual estimate what the table has found, and lets it choose a lock. A column with other settings of
-// the client follows that of its lock.
+// LockOf returns the lock of the table that a column of the estimate belongs to, or nil. The columns with a lock's fixes
+// and other sizes follow its own.
+func (r *Result) LockOf(col annual.Column) (l *Lock) {
+	for _, other := range r.Year.Columns {
+		if l = cmp.Or(r.Lock(other.Name), l); other.Name == col.Name {
+			return l
+		}
+	}
+	return nil
+}
+
+// StuckTrials returns the trials after which the lock itself, and not a fence, kept the work stuck.
+func (l *Lock) StuckTrials() Cell {
+	return l.Trials().WithWork(trial.Stuck).Where(func(t Trial) bool { return !t.StuckFence })
+}
+
+// Decide tells the annual estimate what the table has found, and lets it choose a lock.
 func (r *Result) Decide() error {
-	var l *Lock
 	isInconclusive := r.IsInconclusive()
 	for i := range r.Year.Columns {
 		col := &r.Year.Columns[i]
-		l = cmp.Or(r.Lock(col.Name), l)
+		l := r.LockOf(*col)
 		if l == nil {
 			continue
 		}
 		// The single run of the estimate may miss what a busy key has shown.
-		isStuck := slices.ContainsFunc(l.Trials().WithWork(trial.Stuck), func(t Trials) bool { return !t.StuckFence })
+		isStuck := len(l.StuckTrials()) > 0
 		judge := *r
 		if col.IsManaged && col.Cure != nil { // its own runs show whether the settings bring the workers back
 			judge.Accept, isStuck = append(slices.Clip(r.Accept), NeverBack), false
