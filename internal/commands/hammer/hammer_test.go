@@ -398,7 +398,7 @@ func TestASlowMachineLeavesATryUntested(t *testing.T) {
 	o := options(3*time.Second, "restart", "single")
 	o.Guards.Value = []string{"none"}
 	c, _ := simulated(t, o, func(c *sim.Cluster, _ cluster.Spec) runner.Cluster { return slowRestarts{c} })
-	expect(t, c, results.ExitInconclusive, "restarts empty untested", "this machine was so slow")
+	expect(t, c, results.ExitInconclusive, "restarts empty untested", "the server restarted so slowly")
 	if rates := c.Describe().Rates; len(rates) != 1 || rates[0].Faults != 0 {
 		t.Errorf("a later night would be compared with %+v", rates)
 	}
@@ -549,7 +549,7 @@ func TestAStuckLockFails(t *testing.T) {
 		last := &h.Events[slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Fault != nil && e.Fault.ID == history.Deadline })-1]
 		*last = history.Event{Seq: last.Seq, T: last.T, Kind: history.Stall, Host: "w1", Value: int64(10 * time.Second)}
 	})
-	expect(t, c, results.ExitInconclusive, "the busy machine kept a process waiting for 10.0 s")
+	expect(t, c, results.ExitInconclusive, "the busy machine kept a process waiting for 9.0 s") // the stall began before the time without work
 }
 
 func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {

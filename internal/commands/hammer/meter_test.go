@@ -28,8 +28,7 @@ func followed(t *testing.T, screen *strings.Builder, columns int, pace progress.
 	}
 	c.result.Settings.Faults = o.Faults.Value
 	m := &meter{display: progress.New(screen, columns, pace), pace: pace}
-	m.follow(c.result, "", c.jobsOf(r), r.length, 1)
-	m.tails[0].path = filepath.Join(t.TempDir(), "history")
+	m.follow(c.result, []*tail{{job: c.jobsOf(r)[0], length: r.length, path: filepath.Join(t.TempDir(), "history")}}, r.length)
 	file, err := os.Create(m.tails[0].path)
 	if err != nil {
 		t.Fatal(err)

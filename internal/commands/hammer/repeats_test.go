@@ -32,7 +32,7 @@ func (c stalling) Waited() (cluster.Waits, error) {
 // onABusyMachine lets the simulation stand in for real servers. stalls takes the name of a run.
 func onABusyMachine(t *testing.T, faults string, stalls func(run string) bool) (*hammered, string) {
 	o := options(0, faults, "single")
-	o.World.Value, o.Guards = scenario.Local, given([]string{"none", "version"})
+	o.World.Value, o.Guards.Value = scenario.Local, []string{"none", "version"}
 	return call(t, o, func(b *runner.Batch) {
 		b.Around = func(run func()) { vtime.Bubble(t, run) }
 		b.World = runner.WorldOf(func(_ context.Context, spec cluster.Spec) (runner.Cluster, error) {

@@ -87,6 +87,9 @@ func (m *scripted) cycles() (n int, length time.Duration) {
 		return 1, all.Truncate(time.Millisecond)
 	}
 	parts := all / (m.sharedLength() + alone)
+	if m.world != scenario.Simulation { // those rounds run beside the shared one
+		alone = 0
+	}
 	return int(parts), (all/parts - alone).Truncate(time.Millisecond)
 }
 

@@ -1,6 +1,7 @@
 package hammer
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"

@@ -142,7 +142,7 @@ type decision struct {
 	moreOnLock, moreOnYear string
 }
 
-// decision gives no advice after an unfinished or inconclusive test.
+// decision gives no advice after an unfinished test, or one that lacks more than some cells.
 func (t table) decision() (d decision) {
 	failures, accepted := problems(t.r)
 	for _, words := range failures {
@@ -162,7 +162,7 @@ func (t table) decision() (d decision) {
 		onGuards, limits := t.onGuards()
 		d.onExpiries, d.onLocks = t.onExpiries(), t.onLockAlone()
 		d.onData, d.moreOnLock = joined(onGuards, t.withoutGuard()), limits
-		d.warnings = decided(t.onWrongGuards(), t.onNoFailover())
+		d.warnings = decided(t.onWrongGuards(), t.onNoFailover(), t.onUntested())
 		d.onYear, d.moreOnYear = t.choice()
 	}
 	if len(d.blocks()) == 0 {

@@ -101,6 +101,8 @@ func (t table) onLockAlone() (sentences []string) {
 		case hadTwoHolders(l), t.r.HitsOnlyDatabase():
 		case len(lost) > 0:
 			sentences = append(sentences, fmt.Sprintf("With %s, a server gave the lock to a second worker after %s. Only lucky timing prevented a violation.", l.Name, nouns(lost)))
+		case len(t.r.Untested(l)) > 0:
+			sentences = append(sentences, fmt.Sprintf("With %s, no trial had two holders%s. That leaves out the untested faults.", l.Name, t.priceOf(t.lockTries(l))))
 		case hasReservations:
 			sentences = append(sentences, fmt.Sprintf("With %s, no trial had two holders%s. That leaves out the cases in the notes below the table.", l.Name, t.priceOf(t.lockTries(l))))
 		default:
@@ -112,6 +114,19 @@ func (t table) onLockAlone() (sentences []string) {
 		sentences = append(sentences, "Because of the problems above, this test gives no reason to trust "+plural.List(unsound, "or")+". "+t.nextStep())
 	}
 	return sentences
+}
+
+// onUntested says what the untested cells take out of the answer, or returns "".
+func (t table) onUntested() string {
+	locks := names(t.locks, func(l *tally.Lock) bool { return len(t.r.Untested(l)) > 0 })
+	if locks == nil {
+		return ""
+	}
+	words := "The test is inconclusive for the untested faults of " + plural.List(locks, "and")
+	if y := t.r.Year; y != nil && len(y.Candidates()) == 0 {
+		words += ", so the estimate recommends no set-up"
+	}
+	return words + "."
 }
 
 // needsOnlySettings reports whether the estimate has seen client settings remove the only problem of a lock.

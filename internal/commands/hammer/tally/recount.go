@@ -88,9 +88,23 @@ func (l *Lock) StuckTrials() Cell {
 	return l.Trials().WithWork(trial.Stuck).Where(func(t Trial) bool { return !t.StuckFence })
 }
 
-// Decide tells the annual estimate what the table has found, and lets it choose a lock.
+// Decide tells the annual estimate what the table has found, and lets it choose a lock. If the best one has an untested
+// cell, it chooses none, because that lock may be better than the next, or broken.
 func (r *Result) Decide() error {
-	isInconclusive := r.IsInconclusive()
+	if err := r.decide(r.IsInconclusive()); err != nil {
+		return err
+	}
+	isUntested := func(name string) bool {
+		l := r.LockOf(r.Year.Find(name))
+		return name != "" && l != nil && len(r.Untested(l)) > 0
+	}
+	if isUntested(r.Year.Take) || isUntested(r.Year.WithoutAGuard()) {
+		return r.decide(true)
+	}
+	return nil
+}
+
+func (r *Result) decide(isInconclusive bool) error {
 	for i := range r.Year.Columns {
 		col := &r.Year.Columns[i]
 		l := r.LockOf(*col)

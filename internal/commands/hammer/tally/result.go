@@ -260,7 +260,7 @@ type Counts struct {
 	Faults    map[string]int  `json:"faults"`
 	Broken    map[string]int  `json:"broken,omitempty"`
 	Incidents map[string]Harm `json:"incidents"`
-	// Hindered counts the faults whose trials were disturbed, and
+	// Hindered counts the faults whose trials were disturbed, or untested after a slow restart, and
 	// HinderedBroken those of them that still broke the lock. Faults and Broken include them.
 	Hindered       map[string]int `json:"hindered,omitempty"`
 	HinderedBroken map[string]int `json:"hindered_broken,omitempty"`

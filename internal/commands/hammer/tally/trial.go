@@ -126,7 +126,7 @@ func (c *Counts) countFault(kind string, s *trial.Scripted) {
 	if hasBroken {
 		c.Broken[kind]++
 	}
-	if s.Disturbed {
+	if s.Disturbed || s.Reason == trial.SlowMachine {
 		c.Hindered[kind]++
 	}
 	if s.Disturbed && hasBroken {
