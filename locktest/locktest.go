@@ -238,7 +238,7 @@ func ServeWith(can Abilities, open Open) error {
 func register(name string, s Service, open OpenNodes) string {
 	return locks.Add(locks.System{
 		Name: name, About: "a lock under test", Nodes: s.nodes, Careless: true, Can: s.can,
-		New: func(c locks.Config) (locks.Locker, error) { return &locker{c, open}, nil },
+		New: locks.Constructor(func(c locks.Config) (locks.Locker, error) { return &locker{c, open}, nil }),
 	})
 }
 

@@ -285,7 +285,7 @@ func (s *Server) locker(name string) (locks.Locker, error) {
 		last := len(clients) - 1
 		clients, tokens = clients[:last], clients[last]
 	}
-	l, err := s.system.New(locks.Config{
+	l, err := locks.Open(s.system, locks.Config{
 		Clients: clients, Cluster: s.cluster, Nodes: s.init.Nodes, Password: s.init.Password, Tokens: tokens, Name: name, Host: s.init.Host, Options: s.opts, RandomValues: s.Draw,
 		TTL: time.Duration(s.init.TTLMS * float64(time.Millisecond)), Careful: s.init.Discipline == history.ChecksLease, Stepped: s.init.Stepped,
 		WallError: s.WallError,

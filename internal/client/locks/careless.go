@@ -14,11 +14,11 @@ func singleBareDel() System {
 		Name:  "single-bare-del",
 		About: "like single, but the release does not check the owner: it is a plain DEL",
 		Nodes: 1, Mints: true,
-		New: func(c Config) (Locker, error) {
+		New: Constructor(func(c Config) (Locker, error) {
 			l := newSingle(c)
 			l.del = bareDelete
 			return l, nil
-		},
+		}),
 	}
 }
 
@@ -29,11 +29,11 @@ func singleBareExpire() System {
 		Name:  "single-bare-expire",
 		About: "like single, but the extend does not check the owner: it is a plain PEXPIRE",
 		Nodes: 1, Mints: true,
-		New: func(c Config) (Locker, error) {
+		New: Constructor(func(c Config) (Locker, error) {
 			l := newSingle(c)
 			l.expire = bareExpire
 			return l, nil
-		},
+		}),
 	}
 }
 
@@ -45,7 +45,7 @@ func singleSetThenExpire() System {
 		Name:  "single-set-then-expire",
 		About: "SET NX without a TTL, and then PEXPIRE; the release checks the owner, and there is no fencing token",
 		Nodes: 1,
-		New:   func(c Config) (Locker, error) { return takenBy(c, setThenExpire), nil },
+		New:   Constructor(func(c Config) (Locker, error) { return takenBy(c, setThenExpire), nil }),
 	}
 }
 

@@ -11,11 +11,11 @@ func onCluster() []System {
 	return []System{
 		{
 			Name: "cluster", About: "like single, in a Redis Cluster; it has three masters with one replica each, and uses the cluster client of go-redis",
-			Sharded: true, Nodes: 3, Replicas: 3, Mints: true, New: newCluster,
+			Sharded: true, Nodes: 3, Replicas: 3, Mints: true, New: Constructor(newCluster),
 		},
 		{
 			Name: "cluster-redlock", About: "redsync v4 over the three masters of one Redis Cluster; a common mistake, because only one of them accepts the key",
-			Sharded: true, Nodes: 3, Replicas: 3, Options: redsyncOptions, New: newRedsync,
+			Sharded: true, Nodes: 3, Replicas: 3, Options: redsyncOptions, New: Constructor(newRedsync),
 		},
 	}
 }

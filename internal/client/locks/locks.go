@@ -50,11 +50,16 @@ type Sharer interface {
 
 // Config holds everything that a lock system needs.
 type Config struct {
-	Clients   []*redis.Client      // one for each node; only one with Sentinels; none if the service is not Redis
-	Cluster   *redis.ClusterClient // set in a Redis Cluster; Clients then has its first masters
+	Clients []*redis.Client      // one for each node; only one with Sentinels; none if the service is not Redis
+	Cluster *redis.ClusterClient // set in a Redis Cluster; Clients then has its first masters
+	Tokens  *redis.Client        // the service that mints tokens, or nil
+	Settings
+}
+
+// Settings is the part of a Config that locks outside Redis also need.
+type Settings struct {
 	Nodes     []string             // the addresses of the nodes
 	Password  string               // the password of the nodes
-	Tokens    *redis.Client        // the service that mints tokens, or nil
 	Name      string               // the key of the lock
 	Host      string               // the host that uses the lock
 	Careful   bool                 // the host treats the lock as lost when it cannot know whether it still holds it
@@ -111,8 +116,18 @@ type System struct {
 	// Options are the names of the system's own options. If the service is Redis, the options in
 	// clientOptions are valid, too.
 	Options []string
-	New     func(Config) (Locker, error)
+	// New is a Constructor, which Open calls. The interface keeps the types of go-redis out of System, because each
+	// package that reaches redis.Client through a field or a signature compiles 3,000 of its method wrappers.
+	New interface{ isConstructor() }
 }
+
+// Constructor returns a lock of one system.
+type Constructor func(Config) (Locker, error)
+
+func (Constructor) isConstructor() {}
+
+// Open returns a lock of a system.
+func Open(s System, c Config) (Locker, error) { return s.New.(Constructor)(c) }
 
 // Quorum returns the number of nodes that must vote for a grant.
 func (s System) Quorum() int {

@@ -42,7 +42,7 @@ func (r *rig) locker(t *testing.T, change ...func(*locks.Config)) locks.Locker {
 	for _, f := range change {
 		f(&c)
 	}
-	l, err := r.New(c)
+	l, err := locks.Open(r.System, c)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ func singleMintAfter() System {
 		Name:  "single-mint-after",
 		About: "like single, but it fetches the token after the SET, so a paused worker can get a higher token than the next holder",
 		Nodes: 1, Mints: true, Careless: true,
-		New: func(c Config) (Locker, error) { return takenBy(c, mintAfter), nil },
+		New: Constructor(func(c Config) (Locker, error) { return takenBy(c, mintAfter), nil }),
 	}
 }
 
@@ -24,7 +24,7 @@ func singleMintBefore() System {
 		Name:  "single-mint-before",
 		About: "like single, but the token comes from a command before the SET",
 		Nodes: 1, Mints: true,
-		New: func(c Config) (Locker, error) { return takenBy(c, mintBefore), nil },
+		New: Constructor(func(c Config) (Locker, error) { return takenBy(c, mintBefore), nil }),
 	}
 }
 

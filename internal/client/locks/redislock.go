@@ -14,11 +14,11 @@ func redislockSingle() System {
 		Name:  "redislock",
 		About: "bsm/redislock over one Redis node; no fencing token",
 		Nodes: 1, Careless: true,
-		New: func(c Config) (Locker, error) {
+		New: Constructor(func(c Config) (Locker, error) {
 			l := &redislockLocker{newSingle(c), redislock.New(c.Clients[0])}
 			l.take = l.obtain
 			return l, nil
-		},
+		}),
 	}
 }
 

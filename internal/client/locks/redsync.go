@@ -24,7 +24,7 @@ func redlock() System {
 		Options: append(slices.Clone(redsyncOptions), "breaker", "token"),
 		Tokens:  []string{TokenNone, TokenNaive, TokenQuorum, TokenExternal},
 		Redsync: true,
-		New:     newRedlock,
+		New:     Constructor(newRedlock),
 	}
 }
 
@@ -36,7 +36,7 @@ func redsyncSingle() System {
 		Nodes:   1,
 		Options: redsyncOptions,
 		Redsync: true,
-		New:     newRedsync,
+		New:     Constructor(newRedsync),
 	}
 }
 

@@ -18,7 +18,7 @@ func sentinel() System {
 		About: "like single, on the master of a Sentinel group; the master has two replicas, and the option wait makes each acquire wait for them",
 		Nodes: 1, Replicas: 2, Sentinels: 3, Mints: true,
 		Options: []string{"wait", "wait_timeout", "wait_checked", "wait_on_extend"},
-		New:     newSentinel,
+		New:     Constructor(newSentinel),
 	}
 }
 

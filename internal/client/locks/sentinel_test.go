@@ -48,7 +48,7 @@ func TestWaitNeedsEachOfItsReplicas(t *testing.T) {
 		t.Fatal(err)
 	}
 	options := locks.Options{Wait: 2, WaitChecked: true, WaitOnExtend: true}
-	l, err := system.New(locks.Config{Clients: []*redis.Client{client}, Name: "L", TTL: time.Hour, Options: options})
+	l, err := locks.Open(system, locks.Config{Clients: []*redis.Client{client}, Name: "L", TTL: time.Hour, Options: options})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,16 +7,16 @@ import (
 
 // Clients has the constructors of the clients that need a large library. Separate packages add them in their init
 // functions, so that a program without them stays small.
-var Clients = map[string]func(Config) (Locker, error){}
+var Clients = map[string]func(Settings) (Locker, error){}
 
 // client returns a constructor that looks into Clients when it is called.
-func client(system string) func(Config) (Locker, error) {
+func client(system string) Constructor {
 	return func(c Config) (Locker, error) {
 		open, ok := Clients[system]
 		if !ok {
 			return nil, fmt.Errorf("this program was built without the client of %s", system)
 		}
-		return open(c)
+		return open(c.Settings)
 	}
 }
 

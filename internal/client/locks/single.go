@@ -21,12 +21,12 @@ func single() System {
 		Nodes: 1, Mints: true,
 		Options: []string{"token", "clock_ahead"},
 		Tokens:  []string{TokenScript, TokenExternal, TokenClock},
-		New: func(c Config) (Locker, error) {
+		New: Constructor(func(c Config) (Locker, error) {
 			if c.Options.Token == TokenExternal || c.Options.Token == TokenClock {
 				return newSingleSeparateToken(c)
 			}
 			return newSingle(c), nil
-		},
+		}),
 	}
 }
 

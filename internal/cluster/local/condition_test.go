@@ -9,6 +9,7 @@ import (
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/redisserver"
+	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -68,7 +69,7 @@ func strs(v any) []string {
 func TestEvictKeysThatAreDeleted(t *testing.T) {
 	t.Parallel()
 	c := oneNode(t)
-	client := c.clients.Get(c.redis("n1").Port.Addr())
+	client := wire.Client(&c.clients, c.redis("n1").Port.Addr())
 	e, err := redisserver.NewEviction(deadline(t), client, redisserver.FillerPrefix)
 	if err != nil {
 		t.Fatal(err)

@@ -123,7 +123,7 @@ func TestHostFollowsTheMaster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := sys.New(locks.Config{Clients: []*redis.Client{client}, Name: "lock", TTL: time.Minute,
+	l, err := locks.Open(sys, locks.Config{Clients: []*redis.Client{client}, Name: "lock", TTL: time.Minute,
 		Options: locks.Options{Wait: 2, WaitChecked: true, WaitTimeout: locks.Duration(2 * time.Second)}})
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/redisserver"
+	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/testkit/stalltest"
 	"lockchaos/internal/testkit/testtier"
 )
@@ -71,7 +72,7 @@ func TestCutPowerWithoutEffect(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := c.clients.Get(c.redis("n1").Port.Addr()).BgRewriteAOF(deadline(t)).Err(); err != nil {
+			if err := wire.Client(&c.clients, c.redis("n1").Port.Addr()).BgRewriteAOF(deadline(t)).Err(); err != nil {
 				t.Fatal(err)
 			}
 			stalltest.Until(t, "another file is there", func() bool {

@@ -13,6 +13,7 @@ import (
 	"lockchaos/internal/client/host"
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/redisserver"
+	"lockchaos/internal/cluster/local/wire"
 )
 
 // direct returns a client of a node that speaks the Redis protocol. The client uses no link.
@@ -24,7 +25,7 @@ func (c *Cluster) direct(node string) (*redis.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.clients.Get(addr), nil
+	return wire.Client(&c.clients, addr), nil
 }
 
 // noRedis returns an error if a node does not speak the Redis protocol. The node must exist.
@@ -53,7 +54,7 @@ func (c *Cluster) Client(host, node string) *redis.Client {
 	if err := c.noRedis(node); err != nil {
 		return noClient(err)
 	}
-	return c.clients.Through(l)
+	return wire.ClientThrough(&c.clients, l)
 }
 
 // noClient returns a client whose commands fail with err.

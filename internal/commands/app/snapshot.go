@@ -217,7 +217,7 @@ func (lab *Lab) readState(ctx context.Context, isLock func(key string) bool) (st
 	for _, f := range masters {
 		if err := f.eachDatabase(ctx, func(db int, c redis.Cmdable) error {
 			in := keyName(db, "", "")
-			return s.ReadRedis(ctx, c, f.table(in), func(key string) bool { return ignored(in+key) || isLock(in+key) })
+			return state.ReadRedis(ctx, s, c, f.table(in), func(key string) bool { return ignored(in+key) || isLock(in+key) })
 		}); err != nil {
 			return nil, settingError("cannot read the data of Redis at %s: %w", f.url.Host, err)
 		}

@@ -52,7 +52,7 @@ func callAlone(b *testing.B, name string, tries, grants int) {
 		defer client.Close()
 		config.Clients = append(config.Clients, client)
 	}
-	lock, err := system.New(config)
+	lock, err := locks.Open(system, config)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -84,7 +84,7 @@ func plainLock(t *testing.T, lock string, all []machine) func(context.Context) (
 		}
 	case "redlock:hardened":
 		system, _ := locks.Find("redlock")
-		recipe, err := system.New(locks.Config{Clients: clients, Name: "lock", TTL: stockTTL, Options: locks.Options{Breaker: true}})
+		recipe, err := locks.Open(system, locks.Config{Clients: clients, Name: "lock", TTL: stockTTL, Options: locks.Options{Breaker: true}})
 		if err != nil {
 			t.Fatal(err)
 		}

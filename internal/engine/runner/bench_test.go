@@ -195,7 +195,7 @@ func (w *bench) inProcess(direct bool) func(i int) func() error {
 			client = w.c.Client(fmt.Sprint("w", i+1), "n1")
 		}
 		sys, _ := locks.Find("single")
-		l, _ := sys.New(locks.Config{Clients: []*redis.Client{client}, Name: fmt.Sprint("in", direct, i), TTL: time.Minute})
+		l, _ := locks.Open(sys, locks.Config{Clients: []*redis.Client{client}, Name: fmt.Sprint("in", direct, i), TTL: time.Minute})
 		return func() error {
 			g, err := l.Acquire(context.Background())
 			if err != nil {

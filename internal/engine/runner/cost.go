@@ -56,7 +56,7 @@ func (r Run) Price(ctx context.Context, w World, jobs int, free bool) (Cost, err
 		client.AddHook(p)
 		conf.Clients = append(conf.Clients, client)
 	}
-	if p.lock, err = system.New(conf); err != nil {
+	if p.lock, err = locks.Open(system, conf); err != nil {
 		return Cost{}, err
 	}
 	store := servers.Direct(cluster.Resource)

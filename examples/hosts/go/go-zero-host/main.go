@@ -17,7 +17,7 @@ import (
 
 func main() {
 	logx.SetWriter(logx.NewWriter(os.Stderr))
-	locks.Add(locks.System{Name: locks.External, Nodes: 1, Careless: true, New: open})
+	locks.Add(locks.System{Name: locks.External, Nodes: 1, Careless: true, New: locks.Constructor(open)})
 	if err := host.Main(context.Background()); err != nil {
 		log.Fatal(err)
 	}

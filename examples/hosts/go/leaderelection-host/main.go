@@ -21,7 +21,7 @@ import (
 )
 
 func main() {
-	locks.Add(locks.System{Name: locks.External, Nodes: 1, Service: "kube-apiserver", Careless: true, New: open})
+	locks.Add(locks.System{Name: locks.External, Nodes: 1, Service: "kube-apiserver", Careless: true, New: locks.Constructor(open)})
 	if err := host.Main(context.Background()); err != nil {
 		log.Fatal(err)
 	}

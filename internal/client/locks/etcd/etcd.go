@@ -16,19 +16,19 @@ import (
 func init() { locks.Clients["etcd"] = open }
 
 type locker struct {
-	locks.Config
+	locks.Settings
 	client *clientv3.Client
 
 	mu      sync.Mutex
 	session *concurrency.Session // one session for the whole process, as the documentation of etcd recommends
 }
 
-func open(c locks.Config) (locks.Locker, error) {
+func open(c locks.Settings) (locks.Locker, error) {
 	keepAlive := c.Options.KeepAlive.D()
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints: c.Nodes, DialTimeout: 5 * time.Second, DialKeepAliveTime: keepAlive / 2, DialKeepAliveTimeout: keepAlive / 2,
 	})
-	return &locker{Config: c, client: client}, err
+	return &locker{Settings: c, client: client}, err
 }
 
 // request calls f with the time limit of one request.

@@ -20,12 +20,12 @@ const Bucket = "locks"
 func init() { locks.Clients["nats"] = open }
 
 type locker struct {
-	locks.Config
+	locks.Settings
 	conn   *nats.Conn
 	bucket jetstream.KeyValue // the TTL of its entries is the lease
 }
 
-func open(c locks.Config) (locks.Locker, error) {
+func open(c locks.Settings) (locks.Locker, error) {
 	conn, err := nats.Connect(strings.Join(c.Nodes, ","))
 	if err != nil {
 		return nil, failed(err, locks.ErrUnavailable)

@@ -17,16 +17,16 @@ import (
 )
 
 func init() {
-	locks.Clients["postgres"] = func(c locks.Config) (locks.Locker, error) { return &locker{Config: c, conns: 1}, nil }
-	locks.Clients["postgres-transaction"] = func(c locks.Config) (locks.Locker, error) {
-		return &locker{Config: c, conns: 1, transaction: true}, nil
+	locks.Clients["postgres"] = func(c locks.Settings) (locks.Locker, error) { return &locker{Settings: c, conns: 1}, nil }
+	locks.Clients["postgres-transaction"] = func(c locks.Settings) (locks.Locker, error) {
+		return &locker{Settings: c, conns: 1, transaction: true}, nil
 	}
-	locks.Clients["postgres-pool"] = func(c locks.Config) (locks.Locker, error) { return &locker{Config: c, conns: 2}, nil }
+	locks.Clients["postgres-pool"] = func(c locks.Settings) (locks.Locker, error) { return &locker{Settings: c, conns: 2}, nil }
 }
 
 // locker uses its connections in turn.
 type locker struct {
-	locks.Config
+	locks.Settings
 	conns       int
 	transaction bool // the lock belongs to a transaction, not to a session
 

@@ -14,15 +14,15 @@ import (
 func init() { locks.Clients["go-zookeeper"] = open }
 
 type locker struct {
-	locks.Config
+	locks.Settings
 	conn *zk.Conn // one for the whole process, as usual
 
 	mu    sync.Mutex
 	ended chan struct{} // closed and replaced when the session of the client may have ended
 }
 
-func open(c locks.Config) (locks.Locker, error) {
-	l := &locker{Config: c, ended: make(chan struct{})}
+func open(c locks.Settings) (locks.Locker, error) {
+	l := &locker{Settings: c, ended: make(chan struct{})}
 	conn, _, err := zk.Connect(c.Nodes, c.TTL, zk.WithEventCallback(l.onEvent))
 	l.conn = conn
 	return l, err

@@ -153,7 +153,7 @@ func (a *Address) Demote(ctx context.Context, node string) error {
 func (a *Address) send(ctx context.Context, node string, command ...any) error {
 	addr, err := a.group.Find(node).Addr()
 	if err == nil {
-		err = a.group.Clients.Get(addr).Do(ctx, command...).Err()
+		err = a.group.Clients.Send(ctx, addr, command...)
 	}
 	if err != nil {
 		return fmt.Errorf("node %s: %s: %w", node, command[0], err)

@@ -85,7 +85,7 @@ func (k *Clock) try(ctx context.Context, as wire.Login, addr string) error {
 	if err := k.Calibrate(ctx, as, addr); err != nil {
 		return err
 	}
-	conn, err := as.Connect(ctx, addr)
+	conn, err := wire.Connect(ctx, as, addr)
 	if err != nil {
 		return err
 	}

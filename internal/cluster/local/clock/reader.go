@@ -23,7 +23,7 @@ type Reader struct {
 
 // DialReader connects to a server. The connection ends with ctx.
 func DialReader(ctx context.Context, as wire.Login, addr string) (*Reader, error) {
-	c, err := as.Connect(ctx, addr)
+	c, err := wire.Connect(ctx, as, addr)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the clock of %s: %w", addr, err)
 	}

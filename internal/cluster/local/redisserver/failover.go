@@ -16,6 +16,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/process"
 	"lockchaos/internal/cluster/local/service"
+	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/sys/concurrent"
 )
 
@@ -150,7 +151,7 @@ const switchChannel = "+switch-master"
 
 // listen collects the events of one Sentinel until Close.
 func (s *failovers) listen(ctx context.Context, n *service.Node) error {
-	sub := s.Clients.Get(s.addrs[n]).Subscribe(ctx, switchChannel)
+	sub := wire.Client(s.Clients, s.addrs[n]).Subscribe(ctx, switchChannel)
 	s.mu.Lock()
 	s.subs = append(s.subs, sub)
 	s.mu.Unlock()
@@ -240,7 +241,7 @@ func (s *failovers) Master(ctx context.Context) (string, error) {
 func (s *failovers) masterOf(ctx context.Context, n *service.Node) string {
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
-	w, err := s.Clients.Get(s.addrs[n]).Do(ctx, "SENTINEL", "get-master-addr-by-name", cluster.Service).StringSlice()
+	w, err := wire.Client(s.Clients, s.addrs[n]).Do(ctx, "SENTINEL", "get-master-addr-by-name", cluster.Service).StringSlice()
 	if err != nil || len(w) != 2 {
 		return ""
 	}
@@ -289,7 +290,7 @@ func (s *failovers) AwaitFailover(ctx context.Context, old string) (string, erro
 func (s *failovers) checkMaster(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
-	v, err := s.Clients.Get(s.addrs[s.Find(name)]).Do(ctx, "ROLE").Result()
+	v, err := wire.Client(s.Clients, s.addrs[s.Find(name)]).Do(ctx, "ROLE").Result()
 	if err != nil {
 		return fmt.Errorf("node %s: ROLE: %w", name, err)
 	}

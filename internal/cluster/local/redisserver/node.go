@@ -169,7 +169,7 @@ func (n *Node) ready(ctx context.Context, _ *process.Server) error {
 // identify reads the run id. It checks the process id, because another server might listen on the
 // port.
 func (n *Node) identify(ctx context.Context, _, addr string) error {
-	c, err := n.group.Login.Connect(ctx, addr)
+	c, err := wire.Connect(ctx, n.group.Login, addr)
 	if err != nil {
 		return err
 	}

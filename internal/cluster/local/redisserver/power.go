@@ -12,6 +12,7 @@ import (
 
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/clock"
+	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/sys/concurrent"
 )
 
@@ -150,7 +151,7 @@ var errNextSecond = errors.New("too little of the second is left")
 
 // trySync waits for the start of a second, and forces an fsync in it.
 func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
-	c, err := n.group.Login.Connect(ctx, addr) // on a busy machine, a connection for each command takes most of the second
+	c, err := wire.Connect(ctx, n.group.Login, addr) // on a busy machine, a connection for each command takes most of the second
 	if err != nil {
 		return Synced{}, err
 	}

@@ -24,7 +24,7 @@ const turnsToConfirm = 4
 // newReceipt deletes a key that exists, early in the second of a sync. It returns nil if the server has no
 // WAITAOF, or confirms that write at once. Such a server, like Valkey 9.1, confirms writes that are not on disk.
 func newReceipt(ctx context.Context, login wire.Login, addr, key string) (*receipt, error) {
-	conn, err := login.Connect(context.WithoutCancel(ctx), addr)
+	conn, err := wire.Connect(context.WithoutCancel(ctx), login, addr)
 	if err != nil {
 		return nil, err
 	}

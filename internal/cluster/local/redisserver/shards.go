@@ -15,6 +15,7 @@ import (
 	"lockchaos/internal/cluster"
 	"lockchaos/internal/cluster/local/process"
 	"lockchaos/internal/cluster/local/service"
+	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/history"
 	"lockchaos/internal/protocol/hashslot"
 	"lockchaos/internal/protocol/resp"
@@ -52,7 +53,7 @@ func joinShards(ctx context.Context, g *service.Group) (service.Failovers, error
 		if err != nil {
 			return nil, err
 		}
-		s.clients[n] = g.Clients.Get(addr)
+		s.clients[n] = wire.Client(g.Clients, addr)
 	}
 	for _, nodes := range [][]*service.Node{masters[:1], s.nodes} { // one poller is enough for the two seconds that each master waits
 		if err := concurrent.Each(nodes, func(n *service.Node) error { return await(ctx, n, "it serves in its Redis Cluster", s.serves) }); err != nil {

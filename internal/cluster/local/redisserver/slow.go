@@ -152,7 +152,7 @@ type Pinger struct {
 
 // DialPinger connects to a server. The connection ends with the context.
 func DialPinger(ctx context.Context, as wire.Login, addr string) (*Pinger, error) {
-	c, err := as.Connect(ctx, addr)
+	c, err := wire.Connect(ctx, as, addr)
 	if err != nil {
 		return nil, err
 	}

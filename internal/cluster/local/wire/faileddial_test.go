@@ -20,7 +20,7 @@ func TestAClientDialsAtOnceAfterManyRefusals(t *testing.T) {
 	defer port.Free()
 	var clients Clients
 	defer clients.Close()
-	client := clients.Get(port.Addr())
+	client := Client(&clients, port.Addr())
 	for range 200 {
 		if err := client.Ping(t.Context()).Err(); !errors.Is(err, syscall.ECONNREFUSED) {
 			t.Fatal(err)

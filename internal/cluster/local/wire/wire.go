@@ -33,19 +33,23 @@ func DialFrom(ctx context.Context, from, addr string) (*net.TCPConn, error) {
 }
 
 // Clients keeps one Redis client for each address.
+//
+// No field or method of Clients or Login has a type of go-redis, because each package that uses them would compile
+// 3,000 method wrappers of redis.Client.
 type Clients struct {
 	Login Login
 	mu    sync.Mutex
-	made  map[string]*redis.Client
+	made  map[string]io.Closer // each is a *redis.Client
 }
 
-func (p *Clients) Get(addr string) *redis.Client {
-	return p.get(addr, func(ctx context.Context) (net.Conn, error) { return p.Login.dialOrFailLater(ctx, addr) })
+// Client returns the client of an address.
+func Client(p *Clients, addr string) *redis.Client {
+	return kept(p, addr, func(ctx context.Context) (net.Conn, error) { return p.Login.dialOrFailLater(ctx, addr) })
 }
 
-// Through is like Get for the address of a link.
-func (p *Clients) Through(l *links.Link) *redis.Client {
-	return p.get(l.Addr(), func(context.Context) (net.Conn, error) {
+// ClientThrough is like Client for the address of a link.
+func ClientThrough(p *Clients, l *links.Link) *redis.Client {
+	return kept(p, l.Addr(), func(context.Context) (net.Conn, error) {
 		c, err := l.Dial()
 		if err != nil {
 			return nil, err
@@ -54,17 +58,23 @@ func (p *Clients) Through(l *links.Link) *redis.Client {
 	})
 }
 
-func (p *Clients) get(addr string, dial func(context.Context) (net.Conn, error)) *redis.Client {
+func kept(p *Clients, addr string, dial func(context.Context) (net.Conn, error)) *redis.Client {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if c, ok := p.made[addr]; ok {
-		return c
+		return c.(*redis.Client)
 	}
 	if p.made == nil {
-		p.made = map[string]*redis.Client{}
+		p.made = map[string]io.Closer{}
 	}
-	p.made[addr] = newClient(addr, dial)
-	return p.made[addr]
+	c := newClient(addr, dial)
+	p.made[addr] = c
+	return c
+}
+
+// Send sends a command to an address, and drops the reply.
+func (p *Clients) Send(ctx context.Context, addr string, command ...any) error {
+	return Client(p, addr).Do(ctx, command...).Err()
 }
 
 func (p *Clients) Close() {
@@ -105,7 +115,7 @@ type Conn struct {
 
 // Connect connects to a Redis server. The connection ends with ctx, because go-redis ignores a
 // cancellation while it waits for a reply.
-func (p Login) Connect(ctx context.Context, addr string) (*Conn, error) {
+func Connect(ctx context.Context, p Login, addr string) (*Conn, error) {
 	c, err := p.Dial(ctx, "", addr)
 	if err != nil {
 		return nil, err
@@ -123,7 +133,7 @@ func (c *Conn) Close() {
 // Ask sends one command over a new connection, and returns the reply as text.
 func (p Login) Ask(ctx context.Context, addr string, command ...any) (string, error) {
 	var reply any
-	c, err := p.Connect(ctx, addr)
+	c, err := Connect(ctx, p, addr)
 	if err == nil {
 		defer c.Close()
 		reply, err = c.Do(ctx, command...).Result()

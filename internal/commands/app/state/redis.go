@@ -30,8 +30,8 @@ func Keys(ctx context.Context, c redis.Cmdable, skip func(key string) bool) ([]s
 	return slices.Collect(maps.Keys(keys)), scan.Err()
 }
 
-// ReadRedis adds the keys of a database, with prefix before their names.
-func (s State) ReadRedis(ctx context.Context, c redis.Cmdable, prefix string, skip func(key string) bool) error {
+// ReadRedis adds the keys of a database to s, with prefix before their names.
+func ReadRedis(ctx context.Context, s State, c redis.Cmdable, prefix string, skip func(key string) bool) error {
 	keys, err := Keys(ctx, c, skip)
 	if err != nil {
 		return err
@@ -42,7 +42,7 @@ func (s State) ReadRedis(ctx context.Context, c redis.Cmdable, prefix string, sk
 		if t.TTL > 0 {
 			t.Facts[expiry] = time.Now().Add(t.TTL).UTC().Format(time.RFC3339Nano)
 		}
-		switch err := t.readKey(ctx, c, key); {
+		switch err := readKey(ctx, t, c, key); {
 		case err == nil:
 			s[prefix+key] = t
 		case !errors.Is(err, redis.Nil): // Nil means that the key has just expired
@@ -52,7 +52,7 @@ func (s State) ReadRedis(ctx context.Context, c redis.Cmdable, prefix string, sk
 	return nil
 }
 
-func (t *Table) readKey(ctx context.Context, c redis.Cmdable, key string) error {
+func readKey(ctx context.Context, t *Table, c redis.Cmdable, key string) error {
 	add := func(key string, values map[string]string) { t.Rows = append(t.Rows, NewRow(key, values)) }
 	single := func(value *redis.StringCmd) error {
 		add(Only, map[string]string{"": value.Val()})

@@ -111,7 +111,7 @@ type handmade struct {
 }
 
 func (l handmade) system(nodes int, can history.Abilities) locks.System {
-	return locks.System{Name: "handmade", Nodes: nodes, Can: can, New: func(c locks.Config) (locks.Locker, error) {
+	return locks.System{Name: "handmade", Nodes: nodes, Can: can, New: locks.Constructor(func(c locks.Config) (locks.Locker, error) {
 		l := l
 		l.current = new(atomic.Pointer[handmadeGrant])
 		l.Config, l.failed, l.subscribed = c, new(atomic.Bool), new(atomic.Bool)
@@ -119,7 +119,7 @@ func (l handmade) system(nodes int, can history.Abilities) locks.System {
 			l.Name = fmt.Sprintf("%x", c.Name)
 		}
 		return l, nil
-	}}
+	})}
 }
 
 func (l handmade) has(mistake string) bool { return strings.HasPrefix(l.mistake, mistake) }

@@ -38,9 +38,9 @@ end local used = tonumber(call('GET', key .. ':n') or 0) `
 		"a permit is returned twice": {counted{two, []string{permit + hold}, extend, []string{ifField + "return 1", uncount}}, checker.DoubleGrant},
 	} {
 		t.Run(name, func(t *testing.T) {
-			expectFault(t, locks.System{Name: "counted", Nodes: 1, Can: c.can, New: func(config locks.Config) (locks.Locker, error) {
+			expectFault(t, locks.System{Name: "counted", Nodes: 1, Can: c.can, New: locks.Constructor(func(config locks.Config) (locks.Locker, error) {
 				return countedClient{c.counted, config}, nil
-			}}, c.want)
+			})}, c.want)
 		})
 	}
 }

@@ -64,9 +64,9 @@ func (c impatient) Acquire(ctx context.Context) (*locks.Grant, error) {
 
 // A slow link delays replies for longer than impatient and redsync wait. So their acquires may fail on it.
 func TestShortTimeoutIsNoWedge(t *testing.T) {
-	refuses := locks.Add(locks.System{Name: "impatient", Nodes: 1, New: func(c locks.Config) (locks.Locker, error) {
+	refuses := locks.Add(locks.System{Name: "impatient", Nodes: 1, New: locks.Constructor(func(c locks.Config) (locks.Locker, error) {
 		return impatient{client{named("polling"), c}}, nil
-	}})
+	})})
 	t.Run("refusal", func(t *testing.T) { expectNoWedgeOnSlowLink(t, refuses, nil) })
 	t.Run("error", func(t *testing.T) {
 		expectNoWedgeOnSlowLink(t, "redsync-single", map[string]any{"context_timeout": true})

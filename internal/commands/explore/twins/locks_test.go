@@ -98,7 +98,7 @@ func named(name string) design {
 }
 
 func (d design) system() locks.System {
-	return locks.System{Name: d.name, Nodes: 1, Can: d.can, New: func(c locks.Config) (locks.Locker, error) { return client{d, c}, nil }}
+	return locks.System{Name: d.name, Nodes: 1, Can: d.can, New: locks.Constructor(func(c locks.Config) (locks.Locker, error) { return client{d, c}, nil })}
 }
 
 type client struct {

@@ -21,6 +21,7 @@ import (
 	"lockchaos/internal/cluster/local/hidden"
 	"lockchaos/internal/cluster/local/outside"
 	"lockchaos/internal/cluster/local/service"
+	"lockchaos/internal/cluster/local/wire"
 	"lockchaos/internal/cluster/record"
 	"lockchaos/internal/cluster/witness"
 	"lockchaos/internal/protocol/resp"
@@ -95,7 +96,7 @@ func New(t service.Target, now func() time.Time) *Observer {
 	n := t.Find(t.Node)
 	o := &Observer{
 		Target: record.Target{Rec: t.Rec, Node: t.Node, Lock: t.Lock, Key: t.Key, Scripts: t.Scripts, Clock: now, TTL: t.TTL},
-		client: t.Clients.Get(t.Addr), minReplicas: n.MinReplicas, maxLag: max(1, n.MaxLag), sharded: t.Sharded(), buf: make([]byte, 16<<10),
+		client: wire.Client(t.Clients, t.Addr), minReplicas: n.MinReplicas, maxLag: max(1, n.MaxLag), sharded: t.Sharded(), buf: make([]byte, 16<<10),
 		dial: func(ctx context.Context) (net.Conn, error) { return t.Login.Dial(ctx, "", t.Addr) },
 	}
 	if n.Forwarder != nil {
