@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"gonum.org/v1/gonum/stat"
-
 	"lockchaos/internal/commands/hammer/annual"
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
@@ -212,8 +210,15 @@ func (s bruteSetting) onKeys(sc *scenario.Scenario, try int) runner.Pilot {
 type counted struct{ mean, margin float64 }
 
 func meanOf(values []float64) counted {
-	mean, deviation := stat.MeanStdDev(values, nil)
-	return counted{mean, 2 * deviation / math.Sqrt(float64(len(values)))}
+	n := float64(len(values))
+	var sum, squares float64
+	for _, v := range values {
+		sum += v
+	}
+	for _, v := range values {
+		squares += (v - sum/n) * (v - sum/n)
+	}
+	return counted{sum / n, 2 * math.Sqrt(squares/(n-1)/n)}
 }
 
 func (c *counted) add(other counted, times float64) {
@@ -272,12 +277,12 @@ func (s bruteSetting) play(t *testing.T, l bruteLock, tries int, assume ...strin
 		cost := year.estimate.Cost(a.Fault)
 		each := a.Rate * float64(cost.Times) / times // an upgrade has a cost for each machine
 		t.Logf("  %s, %s: %.2f s and %.3f violations; the estimate has %.2f s and %.3f", l.text, a.Fault, meanOf(without), meanOf(violations), each*cost.Without, cost.TwoHolders.Times(each))
-		if !meanOf(violations).meets(cost.TwoHolders.Times(each)) && stat.Mean(violations, nil)*float64(tries) > 1 {
+		if !meanOf(violations).meets(cost.TwoHolders.Times(each)) && meanOf(violations).mean*float64(tries) > 1 {
 			t.Errorf("%s, %s: brute force has other violations", l.text, a.Fault)
 		}
 		year.minutes.add(meanOf(without), times/60)
 		year.violations.add(meanOf(violations), times)
-		year.backOff += times * stat.Mean(anyway, nil) / 60
+		year.backOff += times * meanOf(anyway).mean / 60
 	}
 	t.Logf("%s: %.2f minutes, by brute force %.2f; %.3f violations, by brute force %.3f", l.text, year.estimate.Without, year.minutes, *year.estimate.TwoHolders, year.violations)
 	return year
