@@ -5,10 +5,17 @@ GO ?= go
 export GO
 # -trimpath keeps the path of this clone out of the packages, so all clones on a machine share the
 # build cache. The compiler is faster without data for debuggers.
-# These large clients compile without inlining. Each package that sees a type of go-redis would otherwise
-# inline its methods into 1,470 wrappers. The simulation is no slower for it. We do not trim their code, because users run it.
-NOT_INLINED := github.com/redis/go-redis/v9 github.com/jackc/... github.com/nats-io/... github.com/prometheus/... go.etcd.io/... google.golang.org/...
-export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false $(foreach p,$(NOT_INLINED),'-gcflags=$(p)=-dwarf=false -l')
+# Without inlining, a package compiles a third faster. So these packages do without it: the large clients, and all code
+# that the simulation, the checker and the proxies spend no time in. We do not trim the clients' code, because users run it.
+NOT_INLINED := crypto/tls crypto/x509 database/... debug/... encoding/gob encoding/xml html/... net/http/... text/template/... vendor/... \
+	deps.dev/... go.etcd.io/... go.opentelemetry.io/... go.uber.org/zap/... go.yaml.in/... golang.org/x/mod/... golang.org/x/net/... golang.org/x/text/... \
+	google.golang.org/... k8s.io/... sigs.k8s.io/... github.com/google/gnostic-models/... \
+	$(foreach p,chromedp compose-spec fxamacker go-redis golang jackc nats-io pandatix pelletier prometheus redis rs santhosh-tekuri spf13 zeromicro,github.com/$(p)/...) \
+	$(foreach p,cli report cluster/local cluster/remote engine/catalogue engine/deployment engine/libraries engine/lockspec \
+		$(addprefix commands/,advise app inventory versus hammer/answer hammer/confirm hammer/plan hammer/search hammer/tally),lockchaos/internal/$(p)/...) \
+	lockchaos/internal/commands/explore lockchaos/internal/commands/hammer
+export GOFLAGS := $(GOFLAGS) -trimpath -gcflags=all=-dwarf=false $(foreach p,$(NOT_INLINED),'-gcflags=$(p)=-dwarf=false -l') \
+	-gcflags=lockchaos/internal/cluster/local/links=-dwarf=false
 # Put the real Python first in PATH. Tests start it often, and a shim, such as that of pyenv, is
 # slower than Python itself. A folder that is in PATH keeps its place, because /usr/bin could hide the user's Go.
 ifeq ($(MAKELEVEL),0)
