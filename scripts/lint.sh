@@ -95,8 +95,10 @@ lintGo() {
 	added go | silent gofmt xargs -r gofmt -l
 	silent vet onNew go vet
 	silent staticcheck onNew "$staticcheck"
-	silent "vet for macOS" env GOOS=darwin GOARCH=arm64 go vet ./...
-	silent "vet for arm64" env GOARCH=arm64 go vet ./internal/sys/vclock ./internal/sys/tracee
+	go build -ldflags='-s -w' -o "$work/vet" internal/testkit/sourcevet/main.go
+	local vet=("$work/vet" -scannererr=false -sqlrowserr=false) # go vet does not have these two yet
+	silent "vet for macOS" env GOOS=darwin GOARCH=arm64 GOGC=100 "${vet[@]}" ./... # it keeps 3 GB in memory
+	silent "vet for arm64" env GOARCH=arm64 "${vet[@]}" ./internal/sys/vclock ./internal/sys/tracee
 }
 
 lintOthers() {
