@@ -144,7 +144,7 @@ func (k *Clock) Calibrate(ctx context.Context, as wire.Login, addr string) error
 	defer t.Close()
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	t.Conn.Do(ctx, "CLIENT", "PAUSE", "1000", "WRITE") // a server before 6.2 does not know this command
+	t.Conn.Client.Do(ctx, "CLIENT", "PAUSE", "1000", "WRITE") // a server before 6.2 does not know this command
 	offset := k.offset()
 	err = k.write(0)
 	var first, second Reading
@@ -161,6 +161,6 @@ func (k *Clock) Calibrate(ctx context.Context, as wire.Login, addr string) error
 		k.start = first.Shown.Add(-offset)
 	}
 	err = errors.Join(err, k.write(k.Rate))
-	t.Conn.Do(ctx, "CLIENT", "UNPAUSE")
+	t.Conn.Client.Do(ctx, "CLIENT", "UNPAUSE")
 	return err
 }

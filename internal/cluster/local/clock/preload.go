@@ -93,7 +93,7 @@ func (k *Clock) try(ctx context.Context, as wire.Login, addr string) error {
 	if err := k.Set(jump, 0); err != nil {
 		return err
 	}
-	pipe, times := conn.Pipeline(), make([]*redis.TimeCmd, commands)
+	pipe, times := conn.Client.Pipeline(), make([]*redis.TimeCmd, commands)
 	for i := range times {
 		times[i] = pipe.Time(ctx)
 	}

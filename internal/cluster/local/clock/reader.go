@@ -67,12 +67,12 @@ func (t *Reader) Read() (Reading, error) {
 // shown asks for the time. A Sentinel lacks the command TIME, but has the time in its INFO.
 func (t *Reader) shown() (time.Time, error) {
 	if !t.isSentinel {
-		shown, err := t.Conn.Time(t.ctx).Result()
+		shown, err := t.Conn.Client.Time(t.ctx).Result()
 		if t.isSentinel = redis.HasErrorPrefix(err, "unknown command"); !t.isSentinel {
 			return shown, err
 		}
 	}
-	info := t.Conn.InfoMap(t.ctx, "server")
+	info := t.Conn.Client.InfoMap(t.ctx, "server")
 	micros, err := strconv.ParseInt(info.Item("Server", "server_time_usec"), 10, 64)
 	return time.UnixMicro(micros), cmp.Or(info.Err(), err)
 }

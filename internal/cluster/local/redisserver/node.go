@@ -174,8 +174,8 @@ func (n *Node) identify(ctx context.Context, _, addr string) error {
 		return err
 	}
 	defer c.Close()
-	text, err := c.Info(ctx, "server").Result()
-	if err := cmp.Or(err, c.Ping(ctx).Err()); err != nil { // PING fails while the server loads its files, and INFO does not
+	text, err := c.Client.Info(ctx, "server").Result()
+	if err := cmp.Or(err, c.Client.Ping(ctx).Err()); err != nil { // PING fails while the server loads its files, and INFO does not
 		return err
 	}
 	info := resp.Info(text)

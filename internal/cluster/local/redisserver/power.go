@@ -169,11 +169,11 @@ func (n *Node) trySync(ctx context.Context, addr string) (Synced, error) {
 		return Synced{}, errNextSecond
 	}
 	key := n.group.SlotKey(syncKey)
-	if err := c.ConfigSet(ctx, "appendfsync", cluster.PersistAlways).Err(); err != nil {
+	if err := c.Client.ConfigSet(ctx, "appendfsync", cluster.PersistAlways).Err(); err != nil {
 		return Synced{}, err
 	}
-	err = c.Set(ctx, key, "1", 0).Err()
-	if err := errors.Join(err, c.ConfigSet(ctx, "appendfsync", cluster.PersistEverySec).Err()); err != nil {
+	err = c.Client.Set(ctx, key, "1", 0).Err()
+	if err := errors.Join(err, c.Client.ConfigSet(ctx, "appendfsync", cluster.PersistEverySec).Err()); err != nil {
 		return Synced{}, err
 	}
 	s := Synced{Until: asked.Add(left - syncMargin)}

@@ -33,7 +33,7 @@ func newReceipt(ctx context.Context, login wire.Login, addr, key string) (*recei
 	_, err = r.synced(ctx)
 	isUseless := err != nil && strings.Contains(err.Error(), "unknown command")
 	if err == nil || isUseless {
-		err = conn.Del(ctx, key).Err()
+		err = conn.Client.Del(ctx, key).Err()
 	}
 	for turn := 0; turn < turnsToConfirm && err == nil && !isUseless; turn++ {
 		isUseless, err = r.synced(ctx)
@@ -64,19 +64,19 @@ func (r *receipt) given(ctx context.Context) (bool, error) {
 // waits returns the statistics of WAITAOF, which omit a call until it ends, and whether a client is
 // in such a call.
 func (r *receipt) waits(ctx context.Context) (calls string, waiting bool, err error) {
-	clients, err := r.conn.ClientList(ctx).Result()
+	clients, err := r.conn.Client.ClientList(ctx).Result()
 	if err != nil {
 		return "", false, err
 	}
 	for client := range strings.Lines(clients) {
 		waiting = waiting || strings.Contains(client, " flags=b") && strings.Contains(client, " cmd=waitaof ")
 	}
-	info, err := r.conn.Info(ctx, "commandstats").Result()
+	info, err := r.conn.Client.Info(ctx, "commandstats").Result()
 	return resp.Info(info)["cmdstat_waitaof"], waiting, err
 }
 
 func (r *receipt) synced(ctx context.Context) (bool, error) {
 	const noWait = 0 // the number of syncs to wait for
-	counts, err := r.conn.Do(ctx, "WAITAOF", noWait, noWait, 0).Int64Slice()
+	counts, err := r.conn.Client.Do(ctx, "WAITAOF", noWait, noWait, 0).Int64Slice()
 	return len(counts) > 0 && counts[0] > 0, err
 }

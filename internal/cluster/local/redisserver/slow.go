@@ -119,7 +119,7 @@ func (s *Slowness) hog(ctx context.Context, as wire.Login, addr string) (err err
 	}
 	return concurrent.Each(conns, func(c *Pinger) (err error) {
 		for err == nil {
-			err = c.Do(ctx, "DEBUG", "SLEEP", s.Latency.Seconds()).Err()
+			err = c.Client.Do(ctx, "DEBUG", "SLEEP", s.Latency.Seconds()).Err()
 		}
 		return err
 	})
@@ -170,8 +170,8 @@ func (p *Pinger) Median(pings int, apart time.Duration) (time.Duration, error) {
 	for range pings {
 		time.Sleep(apart)
 		start := time.Now()
-		if err := p.Ping(p.ctx).Err(); err != nil {
-			return 0, fmt.Errorf("PING at %s: %w", p.Options().Addr, err)
+		if err := p.Client.Ping(p.ctx).Err(); err != nil {
+			return 0, fmt.Errorf("PING at %s: %w", p.Client.Options().Addr, err)
 		}
 		took = append(took, time.Since(start))
 	}

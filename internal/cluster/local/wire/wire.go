@@ -109,7 +109,7 @@ func newClient(addr string, dial func(context.Context) (net.Conn, error)) *redis
 
 // Conn is a Redis client with a single connection. It does not reconnect.
 type Conn struct {
-	*redis.Client
+	Client *redis.Client // embedding it would compile a wrapper for each of its methods
 	cancel context.CancelFunc
 }
 
@@ -136,7 +136,7 @@ func (p Login) Ask(ctx context.Context, addr string, command ...any) (string, er
 	c, err := Connect(ctx, p, addr)
 	if err == nil {
 		defer c.Close()
-		reply, err = c.Do(ctx, command...).Result()
+		reply, err = c.Client.Do(ctx, command...).Result()
 	}
 	if err != nil {
 		return "", fmt.Errorf("%s at %s: %w", command[0], addr, cmp.Or(ctx.Err(), err))
