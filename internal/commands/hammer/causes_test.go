@@ -24,6 +24,7 @@ func causesOf(r *tally.Result) (all []diagnosis.Cause, wasDown bool) {
 }
 
 func TestTheGeneralFixEndsASimulatedOutage(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		flawed, fixed, fault string
 		cause                diagnosis.Cause

@@ -52,6 +52,7 @@ var leavesTrace = map[string]string{
 
 func TestPairsOfFaultsTakeEffectAndAccuseNoCorrectLock(t *testing.T) {
 	testtier.In(t, testtier.Main, testtier.Hammer)
+	t.Parallel()
 	var all [][2]string
 	for _, lock := range []string{"single", "sentinel", "redlock", "redsync-single", "redislock"} {
 		for _, pair := range pairs() {

@@ -198,6 +198,7 @@ func TestWrongSettingsOfTheDatabase(t *testing.T) {
 func TestTheSecondTableOnPostgreSQL(t *testing.T) {
 	testtier.In(t, testtier.Main)
 	testtier.Needs(t, testtier.Postgres)
+	t.Parallel()
 	machine, err := local.Open(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -76,6 +76,7 @@ func compareWithFullPace(t *testing.T, o request) (shareOfTries float64) {
 }
 
 func TestFastForwardLeavesOutMostTries(t *testing.T) {
+	t.Parallel()
 	o := unguarded("pause,holder-crash,restart,crash", "single")
 	o.TTL, o.Work.Value, o.Workers.Value = given(10*time.Second), "200ms", 10
 	o.Guards.Value = defaults().Guards.Value

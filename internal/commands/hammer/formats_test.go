@@ -50,6 +50,7 @@ func onOwnRedis(r *tally.Result, end *trial.Answer) {
 }
 
 func TestAllFormatsGiveTheSameDecisionAndConditions(t *testing.T) {
+	t.Parallel()
 	ends := func(cause trial.Cause) func(*tally.Result) {
 		return func(r *tally.Result) { onOwnRedis(r, &trial.Answer{Cause: cause, Said: "an error"}) }
 	}
@@ -214,6 +215,7 @@ func TestEachCellOpensItsOwnEvidence(t *testing.T) {
 
 func TestThreeLocksShareOneTableAtALongLease(t *testing.T) {
 	testtier.In(t, testtier.Main)
+	t.Parallel()
 	o := options(0, "", "single", "sentinel", "redlock")
 	o.TTL, o.DownAfter, o.Workers.Value = given(8*time.Second), given(10*time.Second), 3
 	c, _ := simulated(t, o, nil)

@@ -19,6 +19,7 @@ import (
 
 func eachDraw(t *testing.T, n int, test func(t *testing.T, seed int64, d dice)) {
 	testtier.In(t, testtier.Main, testtier.Hammer)
+	t.Parallel()
 	for i := range int64(testtier.Size(testtier.Hammer, n, 10*n)) {
 		seed := *firstSeed + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
