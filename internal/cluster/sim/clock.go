@@ -19,7 +19,7 @@ func (c *Cluster) JumpClock(_ context.Context, name string, by time.Duration) (s
 	if by < 0 {
 		c.deleteExpired(s)
 	}
-	s.node.Jump(by)
+	c.changeClock(s, func() { s.node.Jump(by) })
 	after, err := c.ahead(s)
 	if err != nil {
 		return "", err
@@ -28,6 +28,13 @@ func (c *Cluster) JumpClock(_ context.Context, name string, by time.Duration) (s
 		return "", fmt.Errorf("its clock jumped by %s, expected %s", after-before, by)
 	}
 	return fmt.Sprintf("simulated TIME ahead by %s, then by %s", before, after), nil
+}
+
+func (c *Cluster) changeClock(s *server, change func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s.monitor.endNap()
+	change()
 }
 
 // deleteExpired does what Redis does ten times a second. Otherwise a clock that goes back would revive a key.
@@ -50,7 +57,7 @@ func (c *Cluster) SetClockRate(_ context.Context, name string, rate float64) (st
 	if err != nil {
 		return "", err
 	}
-	s.node.SetRate(rate) // set the rate even if the server is down, although there is no proof then
+	c.changeClock(s, func() { s.node.SetRate(rate) }) // set the rate even if the server is down, although there is no proof then
 	if _, err := c.ahead(s); err != nil {
 		return "", err
 	}

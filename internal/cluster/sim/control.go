@@ -141,6 +141,7 @@ func (c *Cluster) withNode(name string, f func(*server) (string, error)) (string
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	s.monitor.endNap()
 	proof, err := f(s)
 	for _, l := range s.links {
 		l.noteChange()

@@ -98,6 +98,7 @@ func (s *server) deliver(crashes int, do func()) {
 	case s.paused:
 		s.deferred = append(s.deferred, func() { s.deliver(crashes, do) })
 	default:
+		s.monitor.endNap()
 		do()
 	}
 }

@@ -21,6 +21,7 @@ func (l *link) noteChange() {
 		s.conn.resumePings()
 	}
 	if from := l.c.servers[l.host]; from != nil && from.monitor != nil {
+		from.monitor.endNap()
 		from.monitor.wake()
 	}
 	if l.isInVain() {

@@ -22,6 +22,7 @@ type monitor struct {
 	links  map[string]*link // by peer
 	timers *draws.Stream
 	ticker *time.Timer
+	nap    nap
 }
 
 func newMonitor(g *group, spec cluster.NodeSpec, times *draws.Stream) *monitor {
@@ -34,7 +35,7 @@ func newMonitor(g *group, spec cluster.NodeSpec, times *draws.Stream) *monitor {
 		Group: timers.Of(spec, number), Name: spec.Name, Master: g.nodes[0],
 		Servers: g.nodes, Others: slices.Delete(slices.Clone(g.sentinels), number, number+1),
 	}, m)
-	m.tick()
+	m.ticker = g.c.newTimer(times.Align(m.NextTick()), m.tick)
 	return m
 }
 
@@ -46,19 +47,20 @@ func (m *monitor) restart() {
 }
 
 func (m *monitor) tick() {
-	m.ticker = m.g.c.after(m.timers.Align(m.NextTick()), func() {
-		if m.s.runs() {
-			m.Tick()
-		}
+	m.endNap()
+	if m.s.runs() {
+		m.Tick()
+	}
+	if m.g.c.spec.FastForward {
 		m.ticker.Reset(m.timers.Align(m.rest() + m.NextTick()))
-	})
+	} else {
+		m.beginNap()
+	}
 }
 
-// rest returns how much later the next tick comes. The restart of a dead Sentinel wakes it.
+// rest returns how much later the next tick of a fast-forward comes. The restart of a dead Sentinel wakes it.
 func (m *monitor) rest() time.Duration {
 	switch {
-	case !m.g.c.spec.FastForward:
-		return 0
 	case m.s.down:
 		return time.Minute
 	case m.s.paused:
@@ -79,30 +81,30 @@ func (m *monitor) Now() time.Time { return m.s.node.Now() }
 
 func (m *monitor) Jitter(most time.Duration) time.Duration { return m.timers.Number(most) }
 
-func (m *monitor) Refuses(peer string) bool {
-	l := m.links[peer]
-	return l.server.down && !l.isCut()
+func (m *monitor) LinkTo(peer string) machine.Link { return peerLink{m.links[peer], m.s} }
+
+// peerLink is a link of the Sentinel on the server from.
+type peerLink struct {
+	*link
+	from *server
 }
 
-// Poll needs no message if nothing can delay it. Most polls are such, and their time on the link decides nothing.
-func (m *monitor) Poll(peer string, done func(machine.Info)) {
-	l := m.links[peer]
-	answer := func() {
-		if r := l.server.replication; r != nil {
-			done(r.report())
-		} else {
-			done(machine.Info{})
-		}
-	}
-	if l.server.runs() && l.server.latency == 0 && len(l.delays) == 0 && !l.isCut() {
-		l.used = true
-		answer()
-		return
-	}
+func (l peerLink) Refuses() bool { return l.server.down && !l.isCut() }
+
+// AnswersAtOnce holds for most pings, and their time on the link decides nothing.
+func (l peerLink) AnswersAtOnce() bool {
+	isClear := l.server.runs() && l.server.latency == 0 && len(l.delays) == 0 && !l.isCut()
+	l.used = l.used || isClear
+	return isClear
+}
+
+func (l peerLink) Ping(done func()) {
 	if !l.hasLostEnough() {
-		m.g.c.send(m.s, peer, answer, "PING")
+		l.c.send(l.from, l.server.name, done, "PING")
 	}
 }
+
+func (l peerLink) Info() machine.Info { return l.server.replication.report() }
 
 func (m *monitor) Ask(peer string, q machine.Question, done func(machine.Answer)) {
 	asked, crashes := newMessage(m.links[peer], "SENTINEL", "is-master-down-by-addr", q.Master, strconv.Itoa(q.Epoch), q.Candidate), m.s.crashes
@@ -123,14 +125,14 @@ func (m *monitor) ReplicaOf(server, master string) {
 // Publish reaches another Sentinel directly, or through a channel of any server that both can reach.
 func (m *monitor) Publish(h machine.Hello) {
 	for _, name := range m.Others {
-		other := m.g.c.servers[name].monitor
+		l := m.links[name]
+		other := l.server.monitor
 		if !other.IsNews(h) {
 			continue
 		}
 		relays := func(server string) bool {
 			return m.links[server].server.runs() && !m.links[server].isCut() && !other.links[server].isCut()
 		}
-		l := m.links[name]
 		if l.isCut() && !slices.ContainsFunc(m.Servers, relays) {
 			continue
 		}
@@ -161,9 +163,12 @@ func (m *monitor) listOthers() (all []any) {
 
 // answerCommand answers a SENTINEL command of an operator, a client or another Sentinel.
 func (m *monitor) answerCommand(args []string) any {
-	switch command := strings.ToLower(args[0]); {
-	case command == "get-master-addr-by-name":
+	command := strings.ToLower(args[0])
+	if command == "get-master-addr-by-name" {
 		return []any{m.Address(), port}
+	}
+	m.endNap()
+	switch {
 	case command == "is-master-down-by-addr":
 		return m.Answer(machine.Question{Master: args[1], Epoch: int(number(args[2])), Candidate: args[3]})
 	case command == "master":

@@ -41,6 +41,7 @@ type Cluster struct {
 	group       *group    // nil without replicas and Sentinels
 	clients     []adopted // clients that Close must close
 	idle        []*trip   // trips that have ended
+	alarms      []*alarm  // alarms that have fired
 	unsupported error
 	onSwitch    func(sentinel, master string)
 	servers     map[string]*server
@@ -84,6 +85,8 @@ func Up(spec cluster.Spec, latency Latency) *Cluster {
 	for _, n := range spec.Nodes {
 		c.operator[n.Name] = c.newLink("", n.Name, draw)
 	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	c.group = newGroup(c, draw)
 	return c
 }
@@ -192,18 +195,6 @@ func (c *Cluster) Close() error {
 		time.Sleep(time.Minute)
 	})
 	return nil
-}
-
-// after calls f after a delay, with mu held, unless the cluster is closed. The caller ensures that no
-// other event happens at that instant.
-func (c *Cluster) after(d time.Duration, f func()) *time.Timer {
-	return time.AfterFunc(d, func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if !c.harness.ended {
-			f()
-		}
-	})
 }
 
 // unlocked releases mu while f waits.

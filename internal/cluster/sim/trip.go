@@ -26,7 +26,7 @@ func (l *link) carry(m *message, d time.Duration, way cluster.Direction) {
 		return
 	}
 	t := &trip{m: m, way: way, epoch: l.epoch}
-	t.timer = c.after(d, t.end)
+	t.timer = c.newTimer(d, t.end)
 }
 
 // end delivers the message. If its link was reset meanwhile, the message is lost.

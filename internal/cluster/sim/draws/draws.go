@@ -20,9 +20,10 @@ type Stream struct {
 	Slot int64 // does not change
 
 	mu    sync.Mutex
-	rng   *rand.Rand
-	given []int64 // drawn instants that are still in the future, in nanoseconds since 1970
-	open  *batch  // the latest batch
+	pcg   rand.PCG
+	rng   *rand.Rand // draws from pcg
+	given []int64    // drawn instants that are still in the future, in nanoseconds since 1970
+	open  *batch     // the latest batch
 }
 
 // Span is the number of slots. Each slot is one nanosecond long, and comes again after Span
@@ -36,7 +37,10 @@ func New(seed, slot int64, names ...string) *Stream {
 		_, _ = h.Write([]byte(n)) // a hash never returns an error
 		_, _ = h.Write([]byte{0})
 	}
-	return &Stream{Slot: slot % Span, rng: rand.New(rand.NewPCG(uint64(seed), h.Sum64()))}
+	d := &Stream{Slot: slot % Span}
+	d.pcg.Seed(uint64(seed), h.Sum64())
+	d.rng = rand.New(&d.pcg)
+	return d
 }
 
 // Number draws a number from 0 up to, but not including, n.
@@ -65,10 +69,30 @@ func (d *Stream) Align(wait time.Duration) time.Duration {
 	return d.place(wait)
 }
 
+// InSlot returns the first instant of the slot from t on. Both are in nanoseconds since 1970. Unlike Align, it does
+// not keep two events of the stream apart.
+func (d *Stream) InSlot(t int64) int64 { return t + (d.Slot-t%Span+Span)%Span }
+
+// Mark is a position in the numbers of a stream.
+type Mark struct{ pcg rand.PCG }
+
+// Mark returns the current position.
+func (d *Stream) Mark() Mark {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return Mark{d.pcg}
+}
+
+// Rewind makes the stream draw the numbers since a mark again.
+func (d *Stream) Rewind(to Mark) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.pcg = to.pcg
+}
+
 func (d *Stream) place(wait time.Duration) time.Duration {
 	now := time.Now().UnixNano()
-	end := now + int64(wait)
-	end += (d.Slot - end%Span + Span) % Span
+	end := d.InSlot(now + int64(wait))
 	past, _ := slices.BinarySearch(d.given, now)
 	d.given = slices.Delete(d.given, 0, past)
 	i, _ := slices.BinarySearch(d.given, end)

@@ -47,13 +47,13 @@ func (s *Sentinel) voteFor(candidate string, epoch int) vote {
 	}
 	s.vote = vote{candidate, epoch}
 	if candidate != s.Name {
-		s.lastAttempt = s.net.Now().Add(s.net.Jitter(desync))
+		s.lastAttempt = s.now().Add(s.net.Jitter(desync))
 	}
 	return s.vote
 }
 
 // askOthers asks once in each period while this Sentinel misses the master. An answer counts for five periods.
-func (s *Sentinel) askOthers(now time.Time, atOnce bool) {
+func (s *Sentinel) askOthers(now instant, atOnce bool) {
 	q := Question{Master: s.Master, Epoch: s.Epoch}
 	if s.failover.step != idle {
 		q.Candidate = s.Name
@@ -69,7 +69,7 @@ func (s *Sentinel) askOthers(now time.Time, atOnce bool) {
 		}
 		p.asked = now
 		s.net.Ask(p.name, q, func(a Answer) {
-			p.answered, p.answer.isDown = s.net.Now(), a.isDown
+			p.answered, p.answer.isDown = s.now(), a.isDown
 			if a.vote.leader != "" {
 				p.answer.vote = a.vote
 			}

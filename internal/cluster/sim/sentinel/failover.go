@@ -10,7 +10,7 @@ import (
 // failover is the attempt that this Sentinel leads. Its zero value means that there is none.
 type failover struct {
 	step     step
-	since    time.Time // the start of the step
+	since    instant // the start of the step
 	epoch    int
 	isForced bool // by an operator, so it needs no votes
 	promoted *peer
@@ -54,7 +54,7 @@ func (s *Sentinel) ForceFailover() error {
 	switch {
 	case s.failover.step != idle:
 		return errInProgress
-	case s.bestReplica(s.net.Now()) == nil:
+	case s.bestReplica(s.now()) == nil:
 		return errNoReplica
 	}
 	s.beginFailover()
@@ -63,14 +63,14 @@ func (s *Sentinel) ForceFailover() error {
 }
 
 func (s *Sentinel) beginFailover() {
-	now := s.net.Now()
+	now := s.now()
 	s.Epoch++
 	s.failover = failover{step: electing, since: now, epoch: s.Epoch}
 	s.lastAttempt = now.Add(s.net.Jitter(desync))
 }
 
 // advanceFailover gives up an attempt that makes no progress. lastAttempt then delays the next one.
-func (s *Sentinel) advanceFailover(now time.Time) {
+func (s *Sentinel) advanceFailover(now instant) {
 	f := &s.failover
 	isLate := now.Sub(f.since) > s.FailoverTimeout
 	switch f.step {
@@ -103,7 +103,7 @@ func (s *Sentinel) advanceFailover(now time.Time) {
 }
 
 // bestReplica returns nil if no replica answers, or if all lost their master long before this Sentinel missed it.
-func (s *Sentinel) bestReplica(now time.Time) *peer {
+func (s *Sentinel) bestReplica(now instant) *peer {
 	mostLinkDown, oldestInfo := 10*s.DownAfter, 3*s.Info
 	if s.master.isDown {
 		mostLinkDown += now.Sub(s.master.downAt)
@@ -125,12 +125,12 @@ func (s *Sentinel) bestReplica(now time.Time) *peer {
 }
 
 // followFailover takes the news from the INFO of a replica.
-func (s *Sentinel) followFailover(p *peer, now time.Time) {
+func (s *Sentinel) followFailover(p *peer, now instant) {
 	f := &s.failover
 	if f.step == awaitingPromotion && p == f.promoted && !p.isReplica {
 		s.MasterEpoch = f.epoch
 		f.step, f.since = reconfiguring, now
-		s.published = time.Time{} // the others hear of it with the next tick
+		s.published = never // the others hear of it with the next tick
 	}
 	if p.reconf == told && p.info.Master == f.promoted.name {
 		p.reconf = syncing
@@ -142,7 +142,7 @@ func (s *Sentinel) followFailover(p *peer, now time.Time) {
 
 // reconfigure sends the other replicas to the new master, a few at a time. It does not wait for one that is down, and
 // the end of a failover discards the commands of its last tick. So that replica can miss the failover.
-func (s *Sentinel) reconfigure(now time.Time, isLate bool) {
+func (s *Sentinel) reconfigure(now instant, isLate bool) {
 	promoted := s.failover.promoted
 	rest := slices.DeleteFunc(slices.Clone(s.replicas), func(p *peer) bool { return p == promoted || p.reconf == reconfigured })
 	isDone := !slices.ContainsFunc(rest, func(p *peer) bool { return !p.isDown })

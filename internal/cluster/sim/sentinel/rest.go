@@ -13,7 +13,7 @@ const mostPings = 3
 // Rest returns how long the next Tick can be put off, or 0 if the Sentinel has more to do than ping. A rest is at most a
 // tenth of the down-after, unless that is shorter than the period of the pings. A message or a fault may end it early.
 func (s *Sentinel) Rest() time.Duration {
-	now, period := s.net.Now(), min(max(s.Ping, s.DownAfter/10), mostPings*s.Ping, s.DownAfter)
+	now, period := s.now(), min(max(s.Ping, s.DownAfter/10), mostPings*s.Ping, s.DownAfter)
 	isAboutToChange := func(p *peer) bool {
 		since := p.missedSince()
 		return !p.isDown && !since.IsZero() && now.Sub(since) > s.DownAfter-2*period
@@ -35,6 +35,6 @@ func (s *Sentinel) Rest() time.Duration {
 // Otherwise it would be overdue, and a Sentinel that returns would learn of a failover too soon.
 func (s *Sentinel) Wake() {
 	if s.rest > 0 {
-		s.published = s.net.Now().Add(-s.net.Jitter(s.Publish))
+		s.published = s.now().Add(-s.net.Jitter(s.Publish))
 	}
 }

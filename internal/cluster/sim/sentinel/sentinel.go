@@ -4,6 +4,7 @@
 //	watch.go     PING and INFO: which servers are down, and which have the wrong role
 //	election.go  whether a quorum misses the master, and who leads the failover
 //	failover.go  the steps of the leader
+//	idle.go      the ticks that do nothing
 //	rest.go      the ticks that a long simulation may leave out
 package sentinel
 
@@ -14,22 +15,31 @@ import (
 	"lockchaos/internal/cluster/timers"
 )
 
-// Network connects a Sentinel to its peers. It may call done at once, later or never.
+// Network connects a Sentinel to its peers. It may call done later or never.
 type Network interface {
 	// Now reads the wall clock of the Sentinel.
 	Now() time.Time
 	// Jitter draws a time below most.
 	Jitter(most time.Duration) time.Duration
-	// Refuses reports whether a connection to a peer fails at once.
-	Refuses(peer string) bool
-	// Poll sends PING and INFO.
-	Poll(peer string, done func(Info))
+	LinkTo(peer string) Link
 	Ask(sentinel string, q Question, done func(Answer))
 	// ReplicaOf makes a server follow a master, or be one if master is "".
 	ReplicaOf(server, master string)
 	Publish(Hello)
 	// Switched tells the clients of a new master.
 	Switched(from, to string)
+}
+
+// Link leads from a Sentinel to one peer.
+type Link interface {
+	// Refuses reports whether a connection fails at once.
+	Refuses() bool
+	// AnswersAtOnce reports whether a PING would meet no delay. It then counts as sent and answered.
+	AnswersAtOnce() bool
+	// Ping calls done with the reply, later or never.
+	Ping(done func())
+	// Info returns what the server says of itself now.
+	Info() Info
 }
 
 // Config is what a Sentinel keeps across a restart.
@@ -50,19 +60,21 @@ type Sentinel struct {
 
 	master           *peer
 	replicas, others []*peer
-	lastTick         time.Time
+	peers            []*peer // all of these, in this order
+	lastTick         instant
 	rest             time.Duration // by which the next tick is put off
-	tiltSince        time.Time     // zero outside TILT
-	published        time.Time
+	tiltSince        instant       // zero outside TILT
+	published        instant
 	isAgreedDown     bool // ODOWN: a quorum misses the master
 	failover         failover
 	// lastAttempt is when this Sentinel began a failover, or voted for that of another.
-	lastAttempt time.Time
+	lastAttempt instant
 }
 
 // New returns a Sentinel that has just started.
 func New(c Config, net Network) *Sentinel {
-	s := &Sentinel{Config: c, net: net, lastTick: net.Now()}
+	s := &Sentinel{Config: c, net: net}
+	s.lastTick = s.now()
 	for _, name := range c.Others {
 		s.others = append(s.others, s.newPeer(name))
 	}
@@ -81,8 +93,9 @@ func (s *Sentinel) monitor(master string) {
 			s.replicas = append(s.replicas, replica)
 		}
 	}
+	s.peers = slices.Concat([]*peer{s.master}, s.replicas, s.others)
 	s.isAgreedDown = false
-	s.failover, s.lastAttempt = failover{}, time.Time{}
+	s.failover, s.lastAttempt = failover{}, never
 	s.vote.leader = ""
 }
 
@@ -96,12 +109,14 @@ func (s *Sentinel) NextTick() time.Duration { return time.Second / (10 + s.net.J
 
 // Tick does the periodic work. In TILT, a Sentinel still listens and votes, but judges nobody.
 func (s *Sentinel) Tick() {
-	now := s.net.Now()
+	now := s.now()
 	if gap := now.Sub(s.lastTick); gap < 0 || gap > timers.TiltTrigger+s.rest {
 		s.tiltSince = now
 	}
 	s.lastTick = now
-	s.eachPeer(func(p *peer) { s.contact(p, now) })
+	for _, p := range s.peers {
+		s.contact(p, now)
+	}
 	if now.Sub(s.published) > s.Publish {
 		s.published = now
 		s.net.Publish(Hello{s.Epoch, s.MasterEpoch, s.Address()})
@@ -109,8 +124,10 @@ func (s *Sentinel) Tick() {
 	if s.inTilt() && now.Sub(s.tiltSince) < s.Tilt {
 		return
 	}
-	s.tiltSince = time.Time{}
-	s.eachPeer(func(p *peer) { s.checkDown(p, now) })
+	s.tiltSince = never
+	for _, p := range s.peers {
+		s.checkDown(p, now)
+	}
 	s.checkQuorum()
 	mayLead := s.isAgreedDown && s.failover.step == idle && now.Sub(s.lastAttempt) >= 2*s.FailoverTimeout
 	if mayLead {
@@ -118,16 +135,6 @@ func (s *Sentinel) Tick() {
 	}
 	s.askOthers(now, mayLead)
 	s.advanceFailover(now)
-}
-
-func (s *Sentinel) eachPeer(do func(*peer)) {
-	do(s.master)
-	for _, p := range s.replicas {
-		do(p)
-	}
-	for _, p := range s.others {
-		do(p)
-	}
 }
 
 func (s *Sentinel) inTilt() bool { return !s.tiltSince.IsZero() }

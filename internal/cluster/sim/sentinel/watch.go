@@ -16,36 +16,37 @@ type Info struct {
 // peer is a Sentinel's view of a server, or of another Sentinel.
 type peer struct {
 	name string
+	link Link
 
 	isRefusing     bool
-	dialed         time.Time
-	pinged, ponged time.Time
-	silentSince    time.Time // the oldest PING without a reply; zero if there is none
-	isDown         bool      // SDOWN
-	downAt         time.Time
+	dialed         instant
+	pinged, ponged instant
+	silentSince    instant // the oldest PING without a reply; zero if there is none
+	isDown         bool    // SDOWN
+	downAt         instant
 
 	// These fields are for a server.
 	info                   Info
-	infoAsked, informed    time.Time
+	infoAsked, informed    instant
 	isReplica              bool
-	roleSince, masterSince time.Time // when its role, and the master that it follows, were first seen
+	roleSince, masterSince instant // when its role, and the master that it follows, were first seen
 	reconf                 reconf
-	reconfSent             time.Time
+	reconfSent             instant
 
 	// These fields are for a Sentinel.
 	answer          Answer
-	asked, answered time.Time
+	asked, answered instant
 }
 
 func (s *Sentinel) newPeer(name string) *peer {
-	now := s.net.Now()
-	return &peer{name: name, ponged: now, silentSince: now, roleSince: now, masterSince: now}
+	now := s.now()
+	return &peer{name: name, link: s.net.LinkTo(name), ponged: now, silentSince: now, roleSince: now, masterSince: now}
 }
 
 // contact dials, and sends PING and INFO, when they are due. It goes by the wall clock. So after a jump back, the
 // Sentinel sends nothing for that long, and cannot notice a silent master.
-func (s *Sentinel) contact(p *peer, now time.Time) {
-	refuses := s.net.Refuses(p.name)
+func (s *Sentinel) contact(p *peer, now instant) {
+	refuses := p.link.Refuses()
 	p.isRefusing = p.isRefusing || refuses
 	dials := p.isRefusing || p.dialed.IsZero()
 	if dials && now.Sub(p.dialed) < s.Ping {
@@ -69,14 +70,20 @@ func (s *Sentinel) contact(p *peer, now time.Time) {
 	if asks {
 		p.infoAsked = now
 	}
-	s.net.Poll(p.name, func(info Info) {
-		if pings {
-			p.ponged, p.silentSince = s.net.Now(), time.Time{}
-		}
-		if asks && s.watches(p) {
-			s.learn(p, info)
-		}
-	})
+	if p.link.AnswersAtOnce() {
+		s.takeReplies(p, pings, asks, now)
+	} else {
+		p.link.Ping(func() { s.takeReplies(p, pings, asks, s.now()) })
+	}
+}
+
+func (s *Sentinel) takeReplies(p *peer, toPing, toInfo bool, now instant) {
+	if toPing {
+		p.ponged, p.silentSince = now, never
+	}
+	if toInfo && s.watches(p) {
+		s.learn(p, p.link.Info(), now)
+	}
 }
 
 func (s *Sentinel) infoPeriod(p *peer) time.Duration {
@@ -88,14 +95,14 @@ func (s *Sentinel) infoPeriod(p *peer) time.Duration {
 }
 
 // missedSince returns the time from which down-after counts. It is zero if the peer answers.
-func (p *peer) missedSince() time.Time {
+func (p *peer) missedSince() instant {
 	if p.silentSince.IsZero() && p.isRefusing {
 		return p.ponged
 	}
 	return p.silentSince
 }
 
-func (s *Sentinel) checkDown(p *peer, now time.Time) {
+func (s *Sentinel) checkDown(p *peer, now instant) {
 	since := p.missedSince()
 	isSilent := !since.IsZero() && now.Sub(since) > s.DownAfter
 	hasAbdicated := p == s.master && p.isReplica && now.Sub(p.roleSince) > s.DownAfter+2*s.Info
@@ -107,8 +114,7 @@ func (s *Sentinel) checkDown(p *peer, now time.Time) {
 }
 
 // learn takes the reply to INFO.
-func (s *Sentinel) learn(p *peer, info Info) {
-	now := s.net.Now()
+func (s *Sentinel) learn(p *peer, info Info, now instant) {
 	if isReplica := info.Master != ""; isReplica != p.isReplica {
 		p.isReplica, p.roleSince = isReplica, now
 	}
@@ -127,7 +133,7 @@ func (s *Sentinel) learn(p *peer, info Info) {
 
 // mustCorrect reports whether a server has had the wrong role for so long that no news of a failover can explain it.
 // A second master gets a few hellos of time. A replica that follows another master gets the whole failover timeout.
-func (s *Sentinel) mustCorrect(p *peer, now time.Time) bool {
+func (s *Sentinel) mustCorrect(p *peer, now instant) bool {
 	m := s.master
 	isMasterSane := !m.isReplica && !m.isDown && now.Sub(m.informed) < 2*s.Info
 	wait, since := s.FailoverTimeout, p.masterSince
