@@ -113,19 +113,23 @@ type heartbeat struct {
 }
 
 const (
-	beat = time.Second
-	// mostBeats lets synctest find a bubble in which nothing else is left to happen.
-	mostBeats = 1_000_000
+	// The time between two beats is at least shortestBeat, and later a share of the time so far. In a run of hours, a
+	// beat in each second would be a third of all events.
+	shortestBeat, ofElapsed = time.Second, 128
+	// lastBeat lets synctest find a bubble in which nothing else is left to happen.
+	lastBeat = 1_000_000 * time.Second
 )
 
 // start must be called inside the bubble.
 func (h *heartbeat) start() (stop func()) {
 	h.bubble.Store(new(ownBubble()))
 	var stopped atomic.Bool
+	began := time.Now()
 	var count func()
 	count = func() {
-		if !stopped.Load() && h.beats.Add(1) < mostBeats {
-			time.AfterFunc(beat, count)
+		if elapsed := time.Since(began); !stopped.Load() && elapsed < lastBeat {
+			h.beats.Add(1)
+			time.AfterFunc(max(shortestBeat, elapsed/ofElapsed), count)
 		}
 	}
 	count()
