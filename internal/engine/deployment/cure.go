@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lockchaos/internal/cluster"
@@ -147,7 +148,7 @@ func (c *Deployment) Cures(against string) (all []Cure) {
 		default:
 			further := slices.DeleteFunc(lockspec.ParseSettings(cure.Settings...), func(s lockspec.Setting) bool { return slices.Contains(c.Spec.Settings, s) })
 			cure.Lock = c.Spec.With(further...).String()
-			if _, err := parse(cure.Lock, c.settings); err == nil && len(further) > 0 {
+			if len(further) > 0 && c.isValidCure(cure.Lock) {
 				all = append(all, cure)
 			}
 		}
@@ -166,4 +167,14 @@ func (c *Deployment) client() string {
 		return Redsync
 	}
 	return goRedis
+}
+
+func (c *Deployment) isValidCure(text string) bool {
+	known := cmp.Or(c.validCures, new(sync.Map))
+	if isValid, ok := known.Load(text); ok {
+		return isValid.(bool)
+	}
+	_, err := parse(text, c.settings)
+	known.Store(text, err == nil)
+	return err == nil
 }

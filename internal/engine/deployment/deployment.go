@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/goccy/go-yaml"
@@ -62,6 +63,8 @@ type Deployment struct {
 	Changed  bool `json:"-"`
 
 	settings experiment.Servers
+	// validCures remembers whether the text of a cure parses, because a plan asks thousands of times. It may be nil.
+	validCures *sync.Map
 }
 
 // The variants that are no list of settings.
@@ -120,6 +123,7 @@ func parse(text string, s experiment.Servers) (*Deployment, error) {
 	}
 	c := &Deployment{
 		Head: lock.Name(), Command: lock.Command, Text: text, Spec: spec, Lock: lock, System: sys, settings: s, Changed: len(chosen) > 0,
+		validCures: new(sync.Map),
 	}
 	if err := c.configure(chosen); err != nil {
 		return nil, fmt.Errorf("the lock %s: %w", text, err)
