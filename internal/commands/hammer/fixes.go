@@ -24,23 +24,29 @@ func (p *Plan) fixesOf(x *yearLock) []*yearLock {
 	return all
 }
 
-// withHandover returns the column for the lock in text, whose planned failovers pause the writes if they can and do not yet.
-func (p *Plan) withHandover(x *yearLock, text string) *yearLock {
+// handoverText returns the lock in text with planned failovers that pause the writes, or "" if they cannot or already do.
+func (p *Plan) handoverText(x *yearLock, text string) string {
 	spec, err := lockspec.Parse(text)
 	if own := x.lab.Lock; err != nil || own.System.Sentinels == 0 || own.Setup.PauseWrites || p.year.AssumptionOf(annual.Upgrade.Name).Rate == 0 {
-		return p.yearLockOf(x.of, text)
+		return ""
 	}
-	fixed := p.yearLockOf(x.of, spec.With(lockspec.Set(lockspec.PauseWrites, true)).String())
-	fixed.Handover = true
+	return spec.With(lockspec.Set(lockspec.PauseWrites, true)).String()
+}
+
+// withHandover returns the column for the lock in text, with the safe handover if it can get one.
+func (p *Plan) withHandover(x *yearLock, text string) *yearLock {
+	safe := p.handoverText(x, text)
+	fixed := p.yearLockOf(x.of, cmp.Or(safe, text))
+	fixed.Handover = safe != ""
 	return fixed
 }
 
 // handoverOf returns the lock with the safe handover alone, or nil. That changes only the cost of an upgrade.
 func (p *Plan) handoverOf(x *yearLock) *yearLock {
-	fixed := p.withHandover(x, x.Lock)
-	if !fixed.Handover {
+	if p.handoverText(x, x.Lock) == "" {
 		return nil
 	}
+	fixed := p.withHandover(x, x.Lock)
 	fixed.like, fixed.assumed = x, []annual.Assumption{p.year.AssumptionOf(annual.Upgrade.Name)}
 	return fixed
 }

@@ -92,7 +92,8 @@ func TestThePrintedEstimateKeepsItsRules(t *testing.T) {
 	for seed := range uint64(40) {
 		y := reopened(t, measured)
 		drawCosts(y, rand.New(rand.NewPCG(seed, 153)))
-		if c.result.Year = y; c.result.Decide() != nil {
+		c.result.Year = y
+		if c.result.Decide() != nil {
 			t.Fatal("no decision")
 		}
 		screen := written(t, c, "terminal", "")
@@ -108,7 +109,8 @@ func TestThePrintedEstimateKeepsItsRules(t *testing.T) {
 			t.Errorf("seed %d: the title is %q", seed, got)
 		}
 		i := slices.IndexFunc(y.Columns, func(col annual.Column) bool { return col.Name == y.Take })
-		if chosen[y.Take] = true; i < 0 {
+		chosen[y.Take] = true
+		if i < 0 {
 			continue
 		}
 		if want := fmt.Sprintf("It has %s minutes of downtime and %s violation", rows[i].minutes, rows[i].violations); !strings.Contains(review, want) {
