@@ -22,7 +22,7 @@ import (
 // Caller says how an experiment was called. The zero value gives a test without an annual estimate.
 type Caller struct {
 	Repeat string // the line that repeats the call
-	// Beside is the number of the first locks that only stand beside the user's own. They get no year.
+	// Beside is the number of the first locks that only stand beside the user's own. A call with a year has none.
 	Beside int
 	// InSuite is set for a part of a suite.
 	InSuite bool

@@ -8,6 +8,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"lockchaos/checker"
 	"lockchaos/internal/commands/hammer/answer"
@@ -39,6 +40,7 @@ type Result struct {
 	toPage string // the command that writes the page of a revised year
 	// isExported is set if the caller saves the counts in a format of its own.
 	isExported bool
+	savedAt    time.Time // see saveSoFar
 }
 
 // Counts returns the counts for an export.
@@ -120,12 +122,21 @@ func (r *Result) saveJSON() error {
 	return results.SaveWritten(r.Dir, File, func(w io.Writer) error { return r.Write(w, "json", r.Dir, 0) })
 }
 
-// saveSoFar saves the counts, so that a test that is killed leaves them.
+// saveSoFar is saveUnfinished after a round. It leaves out rounds that end within a second of the last saved one,
+// because a short simulated round takes less time than saving all counts.
 func (r *Result) saveSoFar() error {
+	if time.Since(r.savedAt) < time.Second {
+		return nil
+	}
+	return r.saveUnfinished()
+}
+
+// saveUnfinished saves the counts, so that a test that is killed leaves them.
+func (r *Result) saveUnfinished() error {
 	if r.isExported {
 		return nil
 	}
-	r.counts.Unfinished = "it has not ended"
+	r.counts.Unfinished, r.savedAt = "it has not ended", time.Now()
 	return r.saveJSON()
 }
 

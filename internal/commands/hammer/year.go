@@ -18,6 +18,7 @@ import (
 	"lockchaos/internal/engine/runner"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
+	"lockchaos/internal/history/spare"
 	"lockchaos/internal/text/input"
 	"lockchaos/internal/text/lists"
 	"lockchaos/internal/text/plural"
@@ -140,11 +141,10 @@ func (x *yearLock) takeOtherCosts() {
 // yearLocks returns the locks of the call. If they compare a Redlock on five servers with others, that also gets three,
 // which is as many machines as Sentinel has.
 func (p *Plan) yearLocks() (all []*yearLock) {
-	own := lists.Where(p.locks, func(l *lock) bool { return !l.isBeside })
-	hasThree := slices.ContainsFunc(own, func(l *lock) bool { return l.target().IsRedis && votersOf(l) == 3 })
-	for _, l := range own {
+	hasThree := slices.ContainsFunc(p.locks, func(l *lock) bool { return l.target().IsRedis && votersOf(l) == 3 })
+	for _, l := range p.locks {
 		all = append(all, p.yearLockOf(l, l.Text))
-		if len(own) == 1 || hasThree || !l.target().IsRedis || votersOf(l) != 5 {
+		if len(p.locks) == 1 || hasThree || !l.target().IsRedis || votersOf(l) != 5 {
 			continue
 		}
 		if three, err := parseLocks([]string{l.Spec.WithNodes("3").String()}, p.servers); err == nil {
@@ -164,6 +164,9 @@ func (t *test) measureYear(ctx context.Context) error {
 	p := t.year
 	if p == nil {
 		return nil
+	}
+	if err := t.result.saveUnfinished(); err != nil {
+		return err
 	}
 	if t.batch.IsSimulated() {
 		p.bubble = t.batch.Around
@@ -220,7 +223,7 @@ func (p *Plan) yearLockOf(l *lock, text string) *yearLock {
 
 // differsFromYear reports whether the table fails over sooner than the estimate. A time in a cell would contradict it.
 func (p *Plan) differsFromYear(l *lock) bool {
-	if p.year == nil || l.isBeside || l.System.Sentinels == 0 {
+	if p.year == nil || l.System.Sentinels == 0 {
 		return false
 	}
 	inYear, err := deployment.Parse([]string{l.Text}, p.year.servers)
@@ -307,6 +310,12 @@ func (p *yearPlan) simulate(s *scenario.Scenario, seed int64, pilot runner.Pilot
 }
 
 func (p *yearPlan) play(s *scenario.Scenario, seed int64, pilot runner.Pilot) (*history.History, error) {
-	run := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: new(history.History), Pilot: pilot}
-	return run.Keep, run.Thin().DoIn(p.bubble, runner.Simulated, io.Discard)
+	run := runner.Run{Name: s.Name, World: scenario.Simulation, Scenario: s, Guard: workload.None, Seed: seed, Keep: spare.History(), Pilot: pilot}
+	if err := run.Thin().DoIn(p.bubble, runner.Simulated, io.Discard); err != nil {
+		return nil, err
+	}
+	defer spare.Return(run.Keep)
+	h := *run.Keep
+	h.Events = slices.Clone(h.Events) // a measurement keeps them
+	return &h, nil
 }
