@@ -171,7 +171,9 @@ func (l *link) respond(m *message) {
 	if m.pushed {
 		d = l.afterPushes(d)
 	}
-	l.carry(m, d, cluster.Replies)
+	if m.stream != nil || m.then != nil { // nobody waits for the reply to an ACK
+		l.carry(m, d, cluster.Replies)
+	}
 }
 
 // afterPushes extends the travel time of a push, so that it arrives after earlier pushes.

@@ -95,7 +95,10 @@ func (m *message) finish(err error) {
 
 // failSoon ends the message with an error, at an instant of its own.
 func (m *message) failSoon(err error) {
-	m.link.c.after(m.link.timers.Between(1, time.Millisecond), func() { m.finish(err) })
+	d := m.link.timers.Between(1, time.Millisecond)
+	if m.stream != nil || m.probe { // nodes ignore their lost messages, and an hour's cut loses thousands
+		m.link.c.after(d, func() { m.finish(err) })
+	}
 }
 
 // server is a node and the state of its process. A stopped process queues incoming messages, as the

@@ -69,6 +69,9 @@ func (p *process) Do(ctx context.Context, r host.Request) (host.Reply, error) {
 	if err := ctx.Err(); err != nil {
 		return host.Reply{}, p.failed(err)
 	}
+	if r.Op == host.OpCheck && p.runs() { // it takes no time, so it needs no goroutine
+		return delivered(r, p.server.Handle(p.ctx, r)), nil
+	}
 	order, replies := p.c.gates[p.name], make(chan host.Reply, 1)
 	go func() {
 		if p.pass(order, r.ID) != nil {
@@ -85,15 +88,25 @@ func (p *process) Do(ctx context.Context, r host.Request) (host.Reply, error) {
 	}()
 	select {
 	case reply := <-replies:
-		if r.OnReply != nil {
-			r.OnReply(reply)
-		}
-		return reply, nil
+		return delivered(r, reply), nil
 	case <-p.Done():
 	case <-ctx.Done():
 	}
 	order.InOrder(-r.ID) // the goroutine above may use r.ID at this instant
 	return host.Reply{}, p.failed(cmp.Or(ctx.Err(), errKilled))
+}
+
+func delivered(r host.Request, reply host.Reply) host.Reply {
+	if r.OnReply != nil {
+		r.OnReply(reply)
+	}
+	return reply
+}
+
+func (p *process) runs() bool {
+	p.c.mu.Lock()
+	defer p.c.mu.Unlock()
+	return !p.stopped && !p.ended
 }
 
 func (p *process) failed(err error) error { return fmt.Errorf("worker %s: %w", p.name, err) }

@@ -94,7 +94,7 @@ func (r *replication) do(m *message) (answered bool) {
 			r.answerWaits(nil)
 		}
 	default:
-		if !r.woke {
+		if !r.woke && r.minReplicas > 0 {
 			r.s.node.SetFewReplicas(r.master == "" && r.count(0, time.Now().Add(-r.maxLag)) < int64(r.minReplicas))
 		}
 		r.g.c.run(r.s, m)
