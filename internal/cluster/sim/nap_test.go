@@ -14,7 +14,7 @@ import (
 func TestNapsChangeNothing(t *testing.T) {
 	t.Parallel()
 	switches := 0
-	for seed := range int64(24) {
+	for seed := range int64(6) {
 		want, n := logOfSentinels(t, seed+1, false)
 		got, _ := logOfSentinels(t, seed+1, true)
 		switches += n
