@@ -275,11 +275,7 @@ func (s *Schedule) Reach(ctx context.Context, host string, do history.Do, before
 		}
 	}
 	if !before {
-		s.mu.Lock()
-		s.passed[p]++
-		close(s.changed)
-		s.changed = make(chan struct{})
-		s.mu.Unlock()
+		s.notePassed(p)
 		return nil
 	}
 	if do == history.Read || do == history.Write {
@@ -289,6 +285,18 @@ func (s *Schedule) Reach(ctx context.Context, host string, do history.Do, before
 	}
 	s.aimAtWrite(ctx, p)
 	return nil
+}
+
+// notePassed wakes the steps that wait for their order.
+func (s *Schedule) notePassed(p Point) {
+	if len(s.orders) == 0 {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.passed[p]++
+	close(s.changed)
+	s.changed = make(chan struct{})
 }
 
 // awaitResume waits while a fault stops the host. It is needed for reads and writes, because the
