@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"errors"
 	"os"
 	"time"
 
@@ -39,11 +40,14 @@ func (t *tail) read() {
 		if err != nil { // the run has not begun
 			return
 		}
-		t.file, t.lines, t.opened = f, bufio.NewReader(f), time.Now()
+		t.file, t.lines, t.opened = f, bufio.NewReaderSize(f, 64<<10), time.Now()
 	}
 	for {
-		part, err := t.lines.ReadBytes('\n')
+		part, err := t.lines.ReadSlice('\n')
 		t.begun = append(t.begun, part...)
+		if errors.Is(err, bufio.ErrBufferFull) {
+			continue
+		}
 		if err != nil {
 			return
 		}
@@ -55,6 +59,8 @@ func (t *tail) read() {
 // count decodes only the lines that count. Each other line would take time from the runs.
 func (t *tail) count(line []byte) {
 	has := func(text string) bool { return bytes.Contains(line, []byte(text)) }
+	_, kind, _ := bytes.Cut(line, []byte(`"kind":`))
+	is := func(text string) bool { return bytes.HasPrefix(kind, []byte(text)) }
 	var e struct {
 		T     time.Duration
 		Value int64
@@ -62,14 +68,14 @@ func (t *tail) count(line []byte) {
 	}
 	decode := func() { _ = json.Unmarshal(line, &e) } // the recorder has written it
 	switch {
-	case has(`"kind":"return","do":"read"`):
+	case is(`"return","do":"read"`):
 		t.hasAnswer = true
-	case has(`"kind":"return","do":"write"`):
+	case is(`"return","do":"write"`):
 		decode()
 		if has(`"result":"ok"`) {
 			t.Added, t.Value = t.Added+1, e.Value
 		}
-	case has(`"kind":"fault"`) && has(`"step":"start"`):
+	case is(`"fault"`) && has(`"step":"start"`):
 		decode()
 		t.begin(e.Fault)
 	}
