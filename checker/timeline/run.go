@@ -24,7 +24,7 @@ func Examine(h *history.History) (*checker.Verdict, *Timeline, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return v, ofRun(r, v), nil
+	return v, OfRun(r, v), nil
 }
 
 // FromVerdict returns the timeline of a history whose verdict is known.
@@ -33,11 +33,12 @@ func FromVerdict(h *history.History, v *checker.Verdict) (*Timeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ofRun(r, v), nil
+	return OfRun(r, v), nil
 }
 
-// ofRun shows the main finding, or else the longest outage, or else the closest handover.
-func ofRun(r *facts.Run, v *checker.Verdict) *Timeline {
+// OfRun is like FromVerdict for an indexed history. It shows the main finding, or else the longest outage, or else the
+// closest handover.
+func OfRun(r *facts.Run, v *checker.Verdict) *Timeline {
 	s, closest := New(r), closestOf(r, v)
 	var t, outage *Timeline
 	if v.Outage != nil && v.Outage.Steps != nil {

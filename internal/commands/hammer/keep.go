@@ -21,7 +21,7 @@ func (t *test) keepEvidence(atOnce int, jobs []*job) error {
 	added := lists.Map(jobs, func(*job) chan struct{} { return make(chan struct{}) })
 	err := eachNumber(context.Background(), atOnce, len(jobs), func(i int) error {
 		j := jobs[i]
-		defer func() { j.history = nil }() // it takes much memory
+		defer j.forgetHistory()
 		err := j.count()
 		if i > 0 {
 			<-added[i-1]
@@ -40,6 +40,14 @@ func (t *test) keepEvidence(atOnce int, jobs []*job) error {
 		t.result.counts.Rounds++
 	}
 	return err
+}
+
+// forgetHistory frees much memory.
+func (j *job) forgetHistory() {
+	j.history = nil
+	if j.run != nil {
+		j.run.Indexed = nil
+	}
 }
 
 // add adds the counts of a job to its row. It reports whether the run must be kept.
@@ -65,6 +73,9 @@ func (j *job) savePage(dirOfCall string) error {
 		return err
 	}
 	run.Loaded = j.history
+	if j.run != nil {
+		run.Indexed = j.run.Indexed
+	}
 	digest := report.NewDigest([]*results.Saved{run})
 	return results.SaveWritten(dir, page.File, func(w io.Writer) error { return page.Write(w, digest, dir) })
 }

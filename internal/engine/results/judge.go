@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"lockchaos/checker"
+	"lockchaos/checker/facts"
 	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/history"
 )
@@ -50,19 +51,29 @@ type Assessment struct {
 	Dir string `json:"-"`
 	// Kept is set if the run could not be judged again, see IsVersion1. Its files must stay unchanged.
 	Kept bool `json:"-"`
+	// Indexed is the history as the checker has read it, or nil. It takes much memory. See JudgeAndKeep.
+	Indexed *facts.Run `json:"-"`
 }
 
 // Judge judges a new run like JudgeContext. But it saves Porcupine's page only if the run is broken or not
 // as expected, because readers rarely open the page of another run.
-func Judge(dir string) (*Assessment, error) { return judge(context.Background(), dir, false) }
+func Judge(dir string) (*Assessment, error) { return JudgeAndKeep(dir, 0) }
+
+// JudgeAndKeep is like Judge, for a caller that needs the history again. It sets Indexed if the history has fewer events
+// than the limit.
+func JudgeAndKeep(dir string, limit int) (*Assessment, error) {
+	return judge(context.Background(), dir, false, limit)
+}
 
 // JudgeContext judges the saved history of a run directory, and saves the verdict and Porcupine's
 // page. The error is a *FileError, a *history.LineError, a *checker.DisagreementError, the cause of
 // ctx, or an error of the file system. If the manifest was readable, JudgeContext also returns an
 // assessment that contains the error.
-func JudgeContext(ctx context.Context, dir string) (*Assessment, error) { return judge(ctx, dir, true) }
+func JudgeContext(ctx context.Context, dir string) (*Assessment, error) {
+	return judge(ctx, dir, true, 0)
+}
 
-func judge(ctx context.Context, dir string, draw bool) (*Assessment, error) {
+func judge(ctx context.Context, dir string, draw bool, keepBelow int) (*Assessment, error) {
 	m, err := manifest(dir)
 	if err != nil {
 		return nil, err
@@ -83,10 +94,8 @@ func judge(ctx context.Context, dir string, draw bool) (*Assessment, error) {
 		a.Verdict, err = inconclusive(reason), nil
 	case err == nil && !h.Header.Judgeable():
 		return keepVerdict(dir, m, h)
-	case err == nil && m.Incident != nil:
-		a.Verdict, err = checker.JudgeWith(h, checker.Options{From: m.Incident.From, To: m.Incident.To})
 	case err == nil:
-		a.Verdict, err = checker.Judge(h)
+		err = a.judge(h, m, keepBelow)
 	}
 	if err != nil {
 		a.Error = err.Error()
@@ -103,6 +112,22 @@ func judge(ctx context.Context, dir string, draw bool) (*Assessment, error) {
 		a.Replace()
 	}
 	return a, a.SaveVerdict()
+}
+
+// judge sets the verdict.
+func (a *Assessment) judge(h *history.History, m *Manifest, keepBelow int) error {
+	r, err := facts.New(h)
+	if err != nil {
+		return err
+	}
+	var o checker.Options
+	if m.Incident != nil {
+		o.From, o.To = m.Incident.From, m.Incident.To
+	}
+	if a.Verdict, err = checker.JudgeRun(r, o); err == nil && len(h.Events) < keepBelow {
+		a.Indexed = r
+	}
+	return err
 }
 
 // knownFaults returns the value of Assessment.Known. An older manifest does not have the result of a

@@ -88,14 +88,21 @@ func (s *Saved) Timeline() *timeline.Timeline {
 	if s.Drawing != nil || s.Assessment == nil || s.Verdict == nil || s.Dir == "" {
 		return s.Drawing
 	}
-	h, err := s.History()
-	if err != nil {
-		return nil
-	}
-	if t, err := timelineOf(s.Dir, h, s.Verdict); err == nil && t.From >= 0 && t.From <= t.To && t.To <= longestRun {
+	if t, err := s.draw(); err == nil && t.From >= 0 && t.From <= t.To && t.To <= longestRun {
 		s.Drawing = t
 	}
 	return s.Drawing
+}
+
+func (s *Saved) draw() (*timeline.Timeline, error) {
+	if s.Indexed != nil {
+		return timeline.OfRun(s.Indexed, s.Verdict), nil
+	}
+	h, err := s.History()
+	if err != nil {
+		return nil, err
+	}
+	return timelineOf(s.Dir, h, s.Verdict)
 }
 
 // savePage saves Porcupine's page of the first illegal property, unless it is too large. It first
