@@ -124,6 +124,9 @@ func (j *job) count() error {
 	case j.run.Error != "":
 		j.counts = &tally.Counts{Error: &tally.Problem{Words: j.run.Error, Run: j.path()}}
 		return nil
+	case j.run.Indexed != nil:
+		j.history = j.run.Indexed.History
+		return j.setCounts(countable(j.run.Indexed, j.scenario, j.run.Verdict))
 	}
 	h, err := history.Open(results.HistoryPath(j.run.Dir))
 	if err != nil {
@@ -135,7 +138,10 @@ func (j *job) count() error {
 
 // countHistory sets the counts of a job. v is nil if the checker has not judged the run yet.
 func (j *job) countHistory(h *history.History, v *checker.Verdict) error {
-	run, err := toCount(h, j.scenario, v)
+	return j.setCounts(toCount(h, j.scenario, v))
+}
+
+func (j *job) setCounts(run tally.Run, err error) error {
 	if err != nil {
 		return err
 	}

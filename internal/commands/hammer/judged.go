@@ -32,10 +32,14 @@ func toCount(h *history.History, s *scenario.Scenario, v *checker.Verdict) (tall
 	if err != nil {
 		return tally.Run{}, err
 	}
+	return countable(r, s, v)
+}
+
+func countable(r *facts.Run, s *scenario.Scenario, v *checker.Verdict) (tally.Run, error) {
 	if v.Progress == nil {
 		return tally.Run{}, errors.New("this run was not made by chaos hammer")
 	}
-	return tally.Run{Scenario: tally.Upgraded(s), Guard: h.Header.Guard, Verdict: v, Evidence: evidence.Of(r, v)}, nil
+	return tally.Run{Scenario: tally.Upgraded(s), Guard: r.History.Header.Guard, Verdict: v, Evidence: evidence.Of(r, v)}, nil
 }
 
 // Round has the counts of one saved run.

@@ -60,6 +60,7 @@ type Batch struct {
 	gauge     *gauge                  // nil in the simulation
 	stop      context.CancelCauseFunc // ends the batch
 	exclusive *sync.RWMutex           // a repeated try locks this for writing, so that no other run disturbs the try
+	keepBelow int                     // see results.JudgeAndKeep
 }
 
 // Progress receives the progress of a batch. Its methods may be called concurrently.
@@ -259,7 +260,7 @@ func (b Batch) prepare(p *plannedRun) (dir string, m *results.Manifest, err erro
 // judge judges the saved history. A try that the machine disturbed is marked as replaced, unless no
 // further try is allowed.
 func (b Batch) judge(dir string, m *results.Manifest, p plannedRun) (*results.Assessment, error) {
-	a, err := results.Judge(dir)
+	a, err := results.JudgeAndKeep(dir, b.keepBelow)
 	if a == nil || a.Error != "" || !a.Disturbed() || m.Key.Try == maxTries || p.inRound {
 		return a, err
 	}

@@ -66,7 +66,8 @@ func (b Batch) RunRounds(ctx context.Context, next func([]*results.Assessment) R
 func (b Batch) RunRound(ctx context.Context, r Round) ([]*results.Assessment, error) {
 	ctx, b.stop = context.WithCancelCause(ctx)
 	defer b.stop(nil)
-	b.Progress = NoProgress{}
+	const keptEvents = 1 << 18 // of all runs; they take about 130 MB
+	b.Progress, b.keepBelow = NoProgress{}, keptEvents/max(1, len(r.Keys))
 	done := b.round(ctx, runsOf(b.plan(), r.Keys), r)
 	return done, context.Cause(ctx)
 }
