@@ -117,11 +117,13 @@ func (p *Plan) throttle() *runner.Throttle {
 func (p *Plan) sideBySide(lengths []time.Duration, places, workers int) time.Duration {
 	ends := make([]time.Duration, places)
 	const startOfServers = 500 * time.Millisecond // of processor time
-	var started time.Duration
+	const runsPerProcessor = 6                    // that a slow processor carries
+	var started, sum time.Duration
 	for _, length := range slices.Backward(slices.Sorted(slices.Values(lengths))) {
 		first := slices.Index(ends, slices.Min(ends))
 		started = max(started, ends[first]) + (startOfServers+time.Duration(workers)*p.footprint().start)/time.Duration(p.machine.processors)
 		ends[first] = started + usualStart + length
+		sum += length
 	}
-	return slices.Max(ends)
+	return max(slices.Max(ends), sum/time.Duration(runsPerProcessor*p.machine.processors))
 }

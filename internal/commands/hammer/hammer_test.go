@@ -255,7 +255,7 @@ func TestTheTableTellsTheLocksApart(t *testing.T) {
 	}
 	expect(t, c, results.ExitExpected, "the holder dies ok ok ok a server restarts empty two holders two holders two holders *",
 		"a machine dies down down down † with client settings n/a recovers ok and its replicas lag n/a two holders ‡ n/a and soon returns n/a two holders § n/a a server hangs down two holders down †",
-		"a lock command arrives late ok ok two holders ¶", "¶ Known bug redsync/late-release, seen with one or five Redis", "with a fencing token 0, stuck ‖ 0, stuck ‖ 0 with compare-and-set 0 0 0",
+		"a lock command arrives late ok ok two holders ¶", "¶ Known bug redsync/late-release of the client, also seen with one or five Redis", "with a fencing token 0, stuck ‖ 0, stuck ‖ 0 with compare-and-set 0 0 0",
 		"* Violated only if the holder has the lock on just three of the five servers. † A majority had answered, but redsync waited", "‡ Violated only if the lease outlasts the failover. Seen with a lease of 4 s.",
 		fmt.Sprintf("Updates lost with the lock alone %d of %d", c.result.Rows[0].Lost, c.result.Rows[0].Added),
 		"Porcupine confirms two holders with each lock: DIR/porcupine.html",

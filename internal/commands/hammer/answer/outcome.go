@@ -148,7 +148,7 @@ func (t table) onRedsync(l *tally.Lock, part redsyncPart) []string {
 	switch part {
 	case hadKnownBug:
 		bug := knownbug.LateReleaseEntry()
-		return []string{fmt.Sprintf("Known bug %s, seen with %s. %s fixes it: see docs/bugs.md.", bug.FullName(), bug.With, bug.Setting)}
+		return []string{fmt.Sprintf("Known bug %s of the client, also seen with %s. %s fixes it: see docs/bugs.md.", bug.FullName(), bug.With, bug.Setting)}
 	case waitedForAll:
 		wrapper := "For our redsync wrapper, see "
 		if o := l.Cell(catalogue.CrashWithSettings).Worst(); o == trial.Held || o == trial.Back {
