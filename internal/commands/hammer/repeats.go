@@ -9,6 +9,7 @@ import (
 	"lockchaos/internal/commands/hammer/tally"
 	"lockchaos/internal/engine/catalogue"
 	"lockchaos/internal/engine/runner"
+	"lockchaos/internal/engine/scenario"
 	"lockchaos/internal/text/lists"
 )
 
@@ -117,12 +118,12 @@ func lacksBareMajority(k *catalogue.Fault, trials tally.Cell, repeats int) bool 
 }
 
 // hadBadLuck reports whether a cell is untested for a reason that another trial may not have. Its holder had more than a
-// bare majority or came too late for the old master, a restart was slow, or all other workers were still at work that had outlasted their lease.
-// In a combination, one fault may also have kept a competing worker away until the hold had ended.
+// bare majority or came too late for the old master, a real server restarted slowly, or all other workers were still at work
+// that had outlasted their lease. In a combination, one fault may also have kept a competing worker away until the hold had ended.
 func (m *scripted) hadBadLuck(k *catalogue.Fault, trials tally.Cell) bool {
 	missed := trials.Where(func(t tally.Trial) bool {
 		cameTooLate := t.Reason == trial.MissedMoment || t.Reason == trial.HoldEnded && k.Combines != nil
-		wasSlow := t.Reason == trial.SlowMachine && !t.Disturbed
+		wasSlow := t.Reason == trial.SlowMachine && !t.Disturbed && m.world != scenario.Simulation
 		return t.Reason == trial.NotBare || cameTooLate || wasSlow || t.Reason == trial.NoRival && m.settings.MostWork > m.settings.TTL
 	})
 	return len(missed) > 0 && trials.Worst() == trial.Untested
