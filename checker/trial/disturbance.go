@@ -99,7 +99,7 @@ var gapsOfLoad = []Why{BusyMachine, FailedFault, FailedRepair, GivenUp, NeverSer
 
 // excuseGap charges a gap to the disturbed trial in which it arose, so that it does not void the whole run.
 func (j *Judge) excuseGap(p *Progress, trials []Trial) {
-	if p.Gap == nil || !slices.Contains(gapsOfLoad, p.Gap.Why) || p.Causes != nil || j.isOnUsersServer() {
+	if p.Gap == nil || !slices.Contains(gapsOfLoad, p.Gap.Why) || len(p.Causes) > 0 || j.isOnUsersServer() {
 		return
 	}
 	for i, t := range slices.Backward(trials) {

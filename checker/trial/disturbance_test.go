@@ -65,3 +65,11 @@ func TestAFailedRepairInADisturbedTrialCostsOnlyThatTrial(t *testing.T) {
 		}
 	}
 }
+
+func TestAStandstillOnABusyMachineCostsOnlyItsTrial(t *testing.T) {
+	timeouts := asks("w1", 1100, 20_000, "failed error=timeout") + asks("w2", 1150, 20_000, "failed error=timeout")
+	v := judged(t, "ttl=1000\n"+steady(100, 1000, 0)+fault("f1", "slow", "n1", 950, 2000, "try=1 watch")+timeouts+"15000 stall 2000\n20000 fault deadline deadline error\n")
+	if gap, x := v.Progress.Gap, v.Trials[0]; gap == nil || gap.Why != trial.BusyMachine || !gap.Excused || x.Outcome != trial.Untested || !x.Disturbed {
+		t.Errorf("%+v, %+v", gap, *x.Scripted)
+	}
+}

@@ -54,7 +54,7 @@ func (j *job) forgetHistory() {
 func (t *test) add(j *job) (keep bool) {
 	row := t.rowOf(j)
 	if j.repeats > 0 {
-		t.result.counts.Repeats += tally.Cell(j.counts.Trials).N()
+		t.result.counts.Repeats += max(1, tally.Cell(j.counts.Trials).N()) // its run may have ended before its first fault
 	}
 	keep = row.Add(j.counts) || t.isOneCycle || j.repeats > 0 || len(j.disturbed()) > 0
 	if !keep {

@@ -2,6 +2,7 @@ package hammer
 
 import (
 	"context"
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -58,7 +59,7 @@ func TestEachDisturbedTrialIsRepeatedAndSaved(t *testing.T) {
 	if dead, paused := l.Cell(catalogue.HolderCrash), l.Cell(catalogue.Pause); dead.N() != dead.With(trial.Held).N() || paused.N() != 2*l.UndisturbedRate(catalogue.Pause).Of {
 		t.Errorf("the holder dies: %+v\nit is paused: %+v", dead, paused)
 	}
-	expect(t, c, results.ExitExpected, "the holder is paused two holders", "the holder dies ok", "repeats of them")
+	expect(t, c, results.ExitExpected, "the holder is paused two holders", "the holder dies ok", fmt.Sprintf("We ran %d repeats.", disturbed.N))
 }
 
 func TestACellThatStaysDisturbedTakesOnlyItselfOutOfTheAnswer(t *testing.T) {
@@ -68,7 +69,7 @@ func TestACellThatStaysDisturbedTakesOnlyItselfOutOfTheAnswer(t *testing.T) {
 	if disturbed, all := c.result.DisturbedTrials(); disturbed.N != all || c.result.Repeats*(1+tally.MostRepeats) != all*tally.MostRepeats {
 		t.Errorf("%d of %d trials are disturbed, with %d repeats", disturbed.N, all, c.result.Repeats)
 	}
-	expect(t, c, results.ExitInconclusive, "the holder is paused two holders *", "Seen only while this machine stalled", "the holder dies untested", "Protect the data with compare-and-set")
+	expect(t, c, results.ExitInconclusive, "the holder is paused two holders *", "No undisturbed trial confirms this: the machine stalled", "the holder dies untested", "Protect the data with compare-and-set")
 }
 
 func TestAnUntestedCellKeepsALockFromReadingSafe(t *testing.T) {

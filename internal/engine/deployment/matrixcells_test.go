@@ -105,7 +105,7 @@ func (o *observed) add(dir string, v *checker.Verdict, r *facts.Run) {
 		}
 		switch {
 		case x.Scripted == nil:
-		case v.Disturbed != "" && !isSpared(r, x.From, endOf(x, v)), x.Hindered, gap.Why == trial.BusyMachine, gap.Why == trial.Shortage:
+		case v.Disturbed != "" && !isSpared(r, x.From, endOf(x, v)), x.Disturbed, x.Reason == trial.SlowMachine, gap.Why == trial.BusyMachine, gap.Why == trial.Shortage:
 			c.isDisturbed, c.whyUntested = true, cmp.Or(v.Disturbed, "the machine was busy")
 		case strings.HasPrefix(x.Label, acrossRenewal) && followsRenewal(r, x, o.of.stallsAfter()):
 			c.isDisturbed, c.whyUntested = true, "the stall began only after the renewal"

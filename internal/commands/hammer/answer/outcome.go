@@ -32,7 +32,7 @@ func (t table) faultCell(l *tally.Lock, k *catalogue.Fault) cell {
 	c.kind, c.outcome, c.redsync = m, worst, redsyncPartIn(l, m, tries)
 	c.Notes = append(t.conditionsOf(l, m, tries), t.onRedsync(l, c.redsync)...)
 	if worst != trial.Untested && worst != trial.Held && tries.AreDisturbed() {
-		c.Notes = append(c.Notes, "Seen only while this machine stalled, for up to "+duration.Seconds(tries.Sum().Stalled)+".")
+		c.Notes = append(c.Notes, "No undisturbed trial confirms this: the machine stalled for up to "+duration.Seconds(tries.Sum().Stalled)+".")
 	}
 	if lost := l.Cell(m).LockLost(); len(lost) > 0 && (worst == trial.Back || worst == trial.Held) {
 		c.Text, c.Tone, c.Notes = "lock lost", bad, []string{lost[0].Condition}

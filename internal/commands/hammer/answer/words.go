@@ -213,7 +213,7 @@ func onStalls(r *tally.Result) string {
 	if disturbed, all := r.DisturbedTrials(); disturbed.N > 0 {
 		words := fmt.Sprintf("Stalls of this machine, of up to %s, disturbed %d of %d trials.", duration.Seconds(disturbed.Stalled), disturbed.N, all)
 		if r.Repeats > 0 {
-			words += " The test has " + plural.Count(r.Repeats, "repeat") + " of them."
+			words += " We ran " + plural.Count(r.Repeats, "repeat") + "."
 		}
 		return words
 	}
