@@ -549,7 +549,7 @@ func TestAStuckLockFails(t *testing.T) {
 		last := &h.Events[slices.IndexFunc(h.Events, func(e history.Event) bool { return e.Fault != nil && e.Fault.ID == history.Deadline })-1]
 		*last = history.Event{Seq: last.Seq, T: last.T, Kind: history.Stall, Host: "w1", Value: int64(10 * time.Second)}
 	})
-	expect(t, c, results.ExitInconclusive, "the busy machine kept a process waiting for 9.0 s") // the stall began before the time without work
+	expect(t, c, results.ExitInconclusive, "a machine dies untested", "this machine stalled for up to 10.0 s")
 }
 
 func TestALongCallKeepsOnlyItsFirstEvidence(t *testing.T) {
