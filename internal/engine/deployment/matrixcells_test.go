@@ -140,27 +140,11 @@ func endOf(x trial.Trial, v *checker.Verdict) time.Duration {
 	return end
 }
 
-// isSpared reports whether the machine has disturbed a run only outside a period. The checker has the same two limits for a
-// whole run: one for all waits in a short time, and one for the waits of a single process in a lease.
+// isSpared reports whether the stalls that have disturbed a run lie outside a period.
 func isSpared(r *facts.Run, from, to time.Duration) bool {
-	ttl, isBusyElsewhere := r.History.Header.TTL, false
-	for _, last := range r.Stalls {
-		var ofAll, ofOne time.Duration
-		for _, e := range r.StallsIn(last.T-ttl, last.T) {
-			if e.T > last.T-tolerance.LateWindow {
-				ofAll += time.Duration(e.Value)
-			}
-			if e.Host == last.Host && e.Node == last.Node {
-				ofOne += time.Duration(e.Value)
-			}
-		}
-		isBusy := max(ofAll, ofOne) > r.Tolerance.Busy
-		if isBusy && from <= last.T && last.T-ttl <= to {
-			return false
-		}
-		isBusyElsewhere = isBusyElsewhere || isBusy
-	}
-	return isBusyElsewhere
+	ttl := r.History.Header.TTL
+	_, isBusy := r.Disturbance()
+	return isBusy && r.Stalls.Worst(facts.Period{From: from - ttl, To: min(to, r.End().T) + ttl}, ttl).Total <= r.Tolerance.Busy
 }
 
 func (c *cell) add(dir string, x trial.Trial, v *checker.Verdict, r *facts.Run) {
