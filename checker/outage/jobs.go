@@ -44,6 +44,8 @@ func (m *Meter) jobsOf(worker string, tries []*facts.Op) (all []job) {
 		case isCalm && i == 0: // the client connects
 			x.From = x.To
 		case isCalm:
+		case m.hangs(o) && o.Call.T+tolerance.Grace < m.struck[0]: // until the first fault, it has waited behind rivals
+			x.troubles = append(x.troubles, Period{From: m.struck[0], To: x.To})
 		case m.hangs(o):
 			x.troubles = append(x.troubles, Period{From: o.Call.T, To: x.To})
 		case i > 0 && o.HasError() && tries[i-1].HasError(): // a single error may be a split vote

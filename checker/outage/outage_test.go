@@ -95,6 +95,14 @@ func TestACallThatHangsBelongsToItsOwnFault(t *testing.T) {
 	}
 }
 
+// A client may wait inside its acquire, behind healthy holders, until the fault ends that call with an error.
+func TestAWaitBeforeTheFaultDoesNotHideTheOutage(t *testing.T) {
+	m := new(story).with("5000 fault f1 slow start n1\n5001 fault f1 slow proved n1", "100-20000 w2 acquire failed error=timeout").jobs(200, 21000, 1, "w1").meter(t)
+	if o := m.Since(Period{From: 5000 * ms, To: facts.Forever}); !o.IsDownAt(15*time.Second) || o.Lost < 6*time.Second {
+		t.Errorf("one of two workers hung for 15 s, and the outage is %s", o.Lost)
+	}
+}
+
 func TestAWorkerThatReturnsDuringAnOutageDoesNotLengthenIt(t *testing.T) {
 	m := healthy().with("2000 fault f1 pause-host start w2\n4000 fault f1 pause-host heal w2\n4000 fault f1 pause-host healed w2").
 		tries(2000, 13000, "w1", "refused").tries(4000, 13000, "w2", "refused").jobs(13000, 14000, 1, "w1", "w2").meter(t)
